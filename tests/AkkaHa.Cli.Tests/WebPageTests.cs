@@ -21,7 +21,8 @@ public sealed class WebPageTests : IDisposable
     {
         await using var cluster = await TlsLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--vms", "3");
         var lab = cluster.Lab;
-        await using var browser = await Browser.SignIn(lab.Page, "admin", lab.PagePassword);
+        await using var chromium = new Chromium();
+        await using var browser = await chromium.SignIn(lab.Page, "admin", lab.PagePassword);
         var page = browser.Page;
 
         await browser.Sees("3 guests running on 3 nodes");
@@ -106,10 +107,10 @@ public sealed class WebPageTests : IDisposable
         await browser.Open("Rules", "Node groups");
         await page.FillAsync("#group-name", "<b>office</b>");
         await page.FillAsync("#group-nodes", "pve2, pve3");
-        await page.ClickAsync("text=Create >> nth=0");
+        await page.ClickAsync("#save-group");
         await browser.Sees("expected");
         await page.FillAsync("#group-name", "office");
-        await page.ClickAsync("text=Create >> nth=0");
+        await page.ClickAsync("#save-group");
         await browser.Sees("pve2, pve3");
     }
 
@@ -137,7 +138,7 @@ public sealed class WebPageTests : IDisposable
         await page.FillAsync("#plan-cron", "30 4 * * 0");
         await page.ClickAsync("#plan");
         await page.Locator("td >> text=30 4 * * 0").WaitForAsync();
-        await page.ClickAsync("#end-power-off-pve2");
+        await browser.Click("#end-power-off-pve2", "dialog .danger");
         await browser.Sees("No drills are scheduled");
     }
 }

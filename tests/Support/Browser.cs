@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Playwright;
 
@@ -13,47 +14,82 @@ internal sealed class BrowserFactAttribute : FactAttribute
     }
 }
 
-/// <summary>A real browser with the web page of a node open.</summary>
+/// <summary>A Chromium that starts when it is first needed. As a fixture, it serves all tests of a class.</summary>
+public sealed class Chromium : IAsyncLifetime, IAsyncDisposable
+{
+    private IPlaywright? _playwright;
+    private IBrowser? _process;
+
+    /// <summary>
+    /// The SHA-256 of a public key. The browser accepts only that certificate, as after a click through one warning.
+    /// </summary>
+    internal string? AcceptedKey { get; init; }
+
+    Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+            await _process.DisposeAsync();
+        _playwright?.Dispose();
+    }
+
+    /// <summary>Opens the page in a fresh profile, and signs in.</summary>
+    internal async Task<Browser> SignIn(string address, string name, string password = "secret")
+    {
+        var browser = await Open(address);
+        await browser.SignIn(name, password);
+        return browser;
+    }
+
+    /// <summary>Opens the sign-in form in a fresh profile.</summary>
+    internal async Task<Browser> Open(string address)
+    {
+        string[] arguments = AcceptedKey is null ? [] : [$"--ignore-certificate-errors-spki-list={AcceptedKey}"];
+        _playwright ??= await Playwright.CreateAsync();
+        _process ??= await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Browser.Path, Args = arguments });
+        // The browser does not trust the cluster's private authority.
+        var context = await _process.NewContextAsync(new()
+        {
+            IgnoreHTTPSErrors = AcceptedKey is null,
+            ViewportSize = new() { Width = 1100, Height = 560 },
+        });
+        var browser = new Browser(await context.NewPageAsync());
+        await browser.Go(address);
+        return browser;
+    }
+}
+
+/// <summary>A real browser with the web page of a node open. An uncaught error in a script fails the test.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
     private const float Patience = 60_000;
 
-    private readonly IPlaywright _playwright;
-    private readonly IBrowser _chromium;
+    private readonly ConcurrentQueue<string> _errors = [];
 
-    private Browser(IPlaywright playwright, IBrowser chromium, IPage page) => (_playwright, _chromium, Page) = (playwright, chromium, page);
+    public Browser(IPage page)
+    {
+        Page = page;
+        page.SetDefaultTimeout(Patience);
+        page.PageError += (_, error) => _errors.Enqueue(error);
+    }
 
     public static string? Path { get; } = ToolPath.Find("chromium");
 
     public IPage Page { get; }
 
-    /// <summary>
-    /// Opens the page and signs in. With <paramref name="acceptedKey"/>, the SHA-256 of a public key, the browser accepts
-    /// only that certificate, as after a click through one warning.
-    /// </summary>
-    public static async Task<Browser> SignIn(string address, string name, string password, string? acceptedKey = null)
+    public async Task SignIn(string name, string password)
     {
-        var playwright = await Playwright.CreateAsync();
-        string[] arguments = acceptedKey is null ? [] : [$"--ignore-certificate-errors-spki-list={acceptedKey}"];
-        var chromium = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path, Args = arguments });
-        // The browser does not trust the cluster's private authority.
-        var context = await chromium.NewContextAsync(new()
-        {
-            IgnoreHTTPSErrors = acceptedKey is null,
-            ViewportSize = new() { Width = 1100, Height = 560 },
-        });
-        context.SetDefaultTimeout(Patience);
-        var browser = new Browser(playwright, chromium, await context.NewPageAsync());
-        await browser.Go(address);
-        await browser.Page.FillAsync("#name", name);
-        await browser.Page.FillAsync("#password", password);
-        await browser.Page.ClickAsync("text=Sign in >> nth=-1");
-        await browser.Page.Locator("#sign-out").WaitForAsync();
-        return browser;
+        await Page.FillAsync("#name", name);
+        await Page.FillAsync("#password", password);
+        await Page.ClickAsync("#sign-in");
+        await Page.Locator("main[aria-busy=false]").WaitForAsync();
     }
 
     // Chromium aborts loads when a host interface appears or disappears, as those of concurrent labs do.
-    private async Task Go(string address)
+    public async Task Go(string address)
     {
         for (var patience = 5; ; patience--)
         {
@@ -77,11 +113,41 @@ internal sealed class Browser : IAsyncDisposable
         await Sees(expected);
     }
 
-    public Task Sees(string text) => Page.Locator($"text={text}").First.WaitForAsync();
+    /// <summary>Opens a view, such as <c>guest/vm:100</c>, and waits until it shows its data.</summary>
+    public async Task Show(string view)
+    {
+        const string Script = """
+            view => {
+              document.getElementById('content').setAttribute('aria-busy', 'true');
+              location.hash = '#/' + view;
+            }
+            """;
+        await Page.EvaluateAsync(Script, view);
+        await Page.Locator("main[aria-busy=false]").WaitForAsync();
+    }
+
+    public Task Sees(string text) => Page.Locator($"text={text} >> visible=true").First.WaitForAsync();
+
+    /// <summary>Waits until an element has a text.</summary>
+    public Task Sees(string selector, string text) =>
+        Page.Locator(selector, new() { HasText = text }).First.WaitForAsync();
+
+    /// <summary>Waits for the result of a command. A stalled test still finds it after it has faded.</summary>
+    public Task IsTold(string text) =>
+        Page.Locator("#notice", new() { HasText = text }).WaitForAsync(new() { State = WaitForSelectorState.Attached });
+
+    public Task Misses(string selector) =>
+        Page.Locator(selector).WaitForAsync(new() { State = WaitForSelectorState.Hidden });
+
+    public async Task Click(params string[] selectors)
+    {
+        foreach (var selector in selectors)
+            await Page.ClickAsync(selector);
+    }
 
     public async ValueTask DisposeAsync()
     {
-        await _chromium.DisposeAsync();
-        _playwright.Dispose();
+        await Page.Context.DisposeAsync();
+        Assert.Empty(_errors);
     }
 }

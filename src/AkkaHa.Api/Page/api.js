@@ -1,38 +1,69 @@
 // Calls the API of the node that served this page, and fails over to another node if that one dies.
 
+const unanswered = 'The node did not answer. The request may have been accepted, so check the status before you retry.';
+const unavailable = 503;
 let base = '';
 let peers = JSON.parse(sessionStorage.getItem('peers') ?? '[]');
 let authorization = sessionStorage.getItem('authorization');
+let commands = 0;
+let isProbing = false;
 
 export class Refused extends Error {
-  constructor(status, reason) { super(reason); this.status = status; }
+  constructor(status, reason, waitSeconds) { super(reason); Object.assign(this, { status, waitSeconds }); }
 }
 
-export function signIn(name, password) {
-  const bytes = new TextEncoder().encode(`${name}:${password}`);
-  authorization = 'Basic ' + btoa(String.fromCharCode(...bytes));
-  sessionStorage.setItem('authorization', authorization);
+export async function getSession() {
+  // Checking a password is slow on purpose.
+  const session = await read('/v1/session', 10000, true);
+  // No node lists itself.
+  peers = [base, ...session.peers].filter(url => url && url !== location.origin);
+  sessionStorage.setItem('peers', JSON.stringify(peers));
+  return session;
 }
 
+// A password is kept only once a node has accepted it, so that no poll repeats a wrong one.
+export async function signIn(name, password) {
+  authorization = 'Basic ' + btoa(String.fromCharCode(...new TextEncoder().encode(`${name}:${password}`)));
+  try {
+    const session = await getSession();
+    sessionStorage.setItem('authorization', authorization);
+    return session;
+  } catch (error) {
+    signOut();
+    throw error;
+  }
+}
+
+// The other nodes stay known, since the next sign-in may need them.
 export function signOut() {
   authorization = null;
-  sessionStorage.clear();
+  sessionStorage.removeItem('authorization');
 }
 
 export const hasPassword = () => authorization !== null;
-
-export function remember(others) {
-  peers = others;
-  sessionStorage.setItem('peers', JSON.stringify(others));
-}
 
 export const otherNodes = () => peers;
 
 // The base URL of the node in use; empty for the node that served this page.
 export const answering = () => base;
 
-export const get = (path, timeout = 5000) => call('GET', path, undefined, timeout);
-export const send = (method, path, body) => call(method, path, body ?? {}, 130000);
+export function getStatus() {
+  if (base && !isProbing) returnHome();
+  return read('/v1/status', 5000, true);
+}
+
+export const get = (path, timeout = 5000) => read(path, timeout, false);
+
+// A command is never retried, because it may already have arrived.
+export async function send(method, path, body) {
+  try {
+    return await ask(base, method, path, body ?? {}, 130000);
+  } catch (error) {
+    throw error instanceof Refused ? error : new Error(unanswered);
+  } finally {
+    commands++;
+  }
+}
 
 // Throttles requests that cost more than the status. The returned function says whether one is due.
 export function seldom(pause) {
@@ -44,43 +75,60 @@ export function seldom(pause) {
   };
 }
 
-// Fetches again when the cluster has changed or the answer is too old. Returns null if there is no answer.
+// Changes with every commit, and when a node fails, which the status shows before anything is committed.
+const versionOf = ({ committedIndex, votes, stale, nodes }) =>
+  JSON.stringify([commands, committedIndex, votes, stale, nodes.map(node => [node.condition, node.reachable])]);
+
+// Fetches again when the cluster has changed or the answer is too old. Returns null if there is no answer; the
+// function's 'error' then has the reason.
 export function cached(path, maxAge, timeout) {
   const isDue = seldom(maxAge);
-  let version, answer;
-  return async status => {
-    const current = `${status.committedIndex} ${status.votes} ${status.stale}`;
-    if (isDue(current !== version || answer === null)) answer = await get(path, timeout).catch(() => null);
+  let version, answer, pending;
+  return function load(status) {
+    const current = versionOf(status);
+    if (pending || !isDue(current !== version || answer === null)) return pending ?? Promise.resolve(answer);
     version = current;
-    return answer;
+    pending = get(path, timeout)
+      .then(fresh => { answer = fresh; }, error => { [answer, load.error] = [null, error.message]; })
+      .then(() => { pending = null; return answer; });
+    return pending;
   };
 }
 
-async function call(method, path, body, timeout) {
-  try {
-    return await ask(base, method, path, body, timeout);
-  } catch (error) {
-    // Only reads are retried, because a command may already have arrived.
-    if (error instanceof Refused || method !== 'GET') throw error instanceof Refused ? error : new Error('The node did not answer. The request may have been accepted, so check the status before you retry.');
-    // The current node is retried last: a phone that switches networks aborts its pending requests.
-    for (const other of [...['', ...peers].filter(o => o !== base), base]) {
-      try {
-        const answer = await ask(other, method, path, body, timeout);
-        base = other;
-        return answer;
-      } catch (again) {
-        // A browser presents its client certificate to another node only when it opens that node's own page.
-        if (again instanceof Refused && again.status === 401 && !hasPassword() && other) location.assign(other + '/' + location.hash);
-      }
+// Runs beside the poll, which must not wait for a dead host.
+async function returnHome() {
+  isProbing = true;
+  await ask('', 'GET', '/v1/status', undefined, 5000).then(() => { base = ''; }, () => {});
+  isProbing = false;
+}
+
+// Only a read that every live node answers quickly may select the node for later requests.
+async function read(path, timeout, selectsNode) {
+  const first = base;
+  // The current node is retried last: a phone that switches networks aborts its pending requests.
+  for (const node of [first, ...['', ...peers].filter(other => other !== first), first]) {
+    try {
+      const answer = await ask(node, 'GET', path, undefined, timeout);
+      if (selectsNode && node !== first) base = node;
+      return answer;
+    } catch (error) {
+      if (!(error instanceof Refused) || (node !== first && error.status === unavailable)) continue;
+      // A browser presents its client certificate to another node only when it opens that node's own page.
+      if (error.status === 401 && !hasPassword() && node && selectsNode) location.assign(`${node}/${location.hash}`);
+      throw error;
     }
-    throw new Error('No node is reachable.');
   }
+  throw new Error('No node is reachable.');
 }
 
 async function ask(node, method, path, body, timeout) {
   const response = await fetch(node + path, {
     method,
-    headers: { 'X-AkkaHa-Page': '1', ...(authorization && { Authorization: authorization }), ...(body && { 'Content-Type': 'application/json' }) },
+    headers: {
+      'X-AkkaHa-Page': '1',
+      ...(authorization && { Authorization: authorization }),
+      ...(body && { 'Content-Type': 'application/json' }),
+    },
     body: body && JSON.stringify(body),
     credentials: node ? 'omit' : 'same-origin',
     cache: 'no-store',
@@ -88,6 +136,7 @@ async function ask(node, method, path, body, timeout) {
   });
   const text = await response.text();
   const answer = text && (response.headers.get('Content-Type') ?? '').includes('json') ? JSON.parse(text) : text;
-  if (!response.ok) throw new Refused(response.status, answer?.reason ?? `The node answered with ${response.status}.`);
-  return answer;
+  if (response.ok) return answer;
+  const reason = answer?.reason ?? `The node answered with ${response.status}.`;
+  throw new Refused(response.status, reason, Number(response.headers.get('Retry-After')));
 }

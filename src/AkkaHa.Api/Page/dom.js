@@ -1,5 +1,9 @@
 // All elements are created here. Text is always set as text, so user input is never parsed as HTML.
 
+import { namesVersion } from './names.js';
+
+const present = children => children.flat(Infinity).filter(child => ![null, undefined, false, ''].includes(child));
+
 export function h(name, properties = {}, ...children) {
   const element = document.createElement(name);
   for (const [key, value] of Object.entries(properties)) {
@@ -10,7 +14,7 @@ export function h(name, properties = {}, ...children) {
     else if (key in element && typeof value !== 'string') element[key] = value;
     else element.setAttribute(key, value === true ? '' : value);
   }
-  element.append(...children.flat(Infinity).filter(c => c !== null && c !== undefined && c !== false));
+  element.append(...present(children));
   return element;
 }
 
@@ -18,19 +22,48 @@ export function h(name, properties = {}, ...children) {
 export function svg(name, attributes, ...children) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
-  element.append(...children.flat(Infinity).filter(c => c !== null && c !== undefined && c !== false));
+  element.append(...present(children));
   return element;
 }
 
-// Replaces the content, keeping the keyboard focus and the selected options.
+// Identifies a control across renderings. Controls that replace each other, such as Start and Stop, share a slot.
+const keyOf = control => control.dataset.slot || control.id || control.getAttribute('href') || control.textContent;
+
+const isShown = element => element.isConnected && element.getClientRects().length > 0;
+
+// Returns a function that gives the focus back: to the same control, to its successor, or to what contained it.
+export function focusKeeper() {
+  const [focused, parents] = [document.activeElement, []];
+  for (let parent = focused.parentElement; parent; parent = parent.parentElement) parents.push(parent);
+  return () => {
+    const parent = parents.find(isShown);
+    const isSuccessor = control => keyOf(control) === keyOf(focused) && isShown(control);
+    const target = isShown(focused) ? focused
+      : [...parent.querySelectorAll('a, button, input, select, summary')].find(isSuccessor) ?? parent;
+    if (target === parent) parent.tabIndex = -1;
+    target.focus({ preventScroll: true });
+  };
+}
+
+function keepingFocus(root, change) {
+  const restore = root.contains(document.activeElement) && focusKeeper();
+  change();
+  if (restore) restore();
+}
+
+export const hide = (element, isHidden) => keepingFocus(element, () => { element.hidden = isHidden; });
+
+// Replaces the content, keeping the keyboard focus, the selected options and what is unfolded.
 export function show(root, ...children) {
-  const focused = root.contains(document.activeElement) ? document.activeElement.id : '';
   const chosen = new Map([...root.querySelectorAll('select')].map(s => [s.id, s.value]));
-  root.replaceChildren(...children.flat(Infinity).filter(c => c !== null && c !== undefined && c !== false));
+  const unfolded = new Set([...root.querySelectorAll('details[open] > summary')].map(keyOf));
+  keepingFocus(root, () => {
+    root.replaceChildren(...present(children));
+    for (const summary of root.querySelectorAll('summary')) summary.parentElement.open ||= unfolded.has(keyOf(summary));
+  });
   for (const select of root.querySelectorAll('select')) {
     if ([...select.options].some(o => o.value === chosen.get(select.id))) select.value = chosen.get(select.id);
   }
-  if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
 }
 
 export function table(label, columns, rows, kind = '') {
@@ -45,18 +78,35 @@ export const row = (columns, cells, properties = {}) => h('tr', properties, cell
 
 export const field = (label, control, hint) => h('label', { class: 'field' }, h('span', {}, label), control, hint && h('small', {}, hint));
 
-export function select(name, options, value) {
-  return h('select', { name, id: `select-${name}` }, options.map(o => {
-    const [key, text] = Array.isArray(o) ? o : [o, o];
-    return h('option', { value: key, selected: key === value }, text);
-  }));
+const pair = option => Array.isArray(option) ? option : [option, option];
+
+export const select = (name, options, value) => h('select', { name, id: `select-${name}` },
+  options.map(pair).map(([key, text]) => h('option', { value: key, selected: key === value }, text)));
+
+// A chosen option stays even if it is no longer offered: a form must not switch to another by itself.
+export function setOptions(control, options) {
+  const [chosen, wanted] = [control.value, options.map(pair)];
+  if (chosen && !wanted.some(([key]) => key === chosen)) wanted.push(pair(chosen));
+  if (String(wanted) === String([...control.options].map(option => [option.value, option.text]))) return;
+  control.replaceChildren(...wanted.map(([key, text]) => h('option', { value: key, selected: key === chosen }, text)));
+}
+
+export const warning = text => h('p', { class: 'banner warn' }, text);
+
+export const definitions = pairs => h('dl', { class: 'settings' },
+  pairs.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+
+export function download(name, text) {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+  h('a', { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60000);
 }
 
 export const count = (number, thing) => `${number} ${thing}${number === 1 ? '' : 's'}`;
 
 // Renders only when the data has changed, so whatever the user has expanded or selected is kept.
 export function showNew(root, data, make) {
-  const now = JSON.stringify(data);
+  const now = JSON.stringify([data, namesVersion()]);
   if (root.shown === now) return;
   root.shown = now;
   show(root, make(data));
@@ -66,7 +116,8 @@ export function showNew(root, data, make) {
 export function pager(size, onChange) {
   let [page, total] = [0, 0];
   const go = to => { page = to; onChange(); };
-  const step = (id, label, by, disabled) => h('button', { type: 'button', id, disabled, onclick: () => go(page + by) }, label);
+  const step = (id, label, by, disabled) =>
+    h('button', { type: 'button', class: 'repeats', id, disabled, onclick: () => go(page + by) }, label);
   return {
     go,
     isFirst: () => page === 0,

@@ -3,6 +3,9 @@
 import { get } from './api.js';
 import { h, row, show, showNew, table, time } from './dom.js';
 import { result, seconds, stop } from './drills.js';
+import { named, nameOf } from './names.js';
+import { explained } from './refusals.js';
+import { downloads } from './reports.js';
 
 export function build(root, id) {
   const report = h('section', {}, h('p', {}, 'Loading …'));
@@ -22,6 +25,12 @@ export function build(root, id) {
   };
 }
 
+const offers = { '--canary': ['Add a canary'], '--guests all': ['all its guests'] };
+
+// As 'akkaha drill export' names it.
+const fileName = ({ drill, node, date }) =>
+  `drill-${drill}-${node}-${new Date(date).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')}`;
+
 function told(drill) {
   const moments = ['Time', 'Event'];
   const guests = ['Guest', 'From', 'To', 'Recovery time'];
@@ -31,10 +40,13 @@ function told(drill) {
     'Previous drill': drill.before && [h('a', { href: `#/drill/${drill.before.id}` }, time(drill.before.date)), ' ', result(drill.before), ` ${seconds(drill.before.failoverSeconds)}`],
   };
   return [
-    h('h1', {}, `Drill: ${drill.drill} of ${drill.node}`), h('p', { class: 'row' }, result(drill), drill.result === 'OPEN' && stop()),
-    drill.issues.map(issue => h('p', { class: 'banner warn' }, issue)),
+    h('h1', {}, `Drill: ${drill.drill} of ${drill.node}`), h('p', { class: 'row' }, result(drill),
+    drill.result === 'OPEN' ? stop() : downloads(`/v1/drills/${drill.id}`, fileName(drill))),
+    drill.issues.map(issue => h('p', { class: 'banner warn' }, explained(issue, offers))),
     h('dl', {}, Object.entries(facts).filter(([, text]) => text).map(([name, text]) => h('div', {}, h('dt', {}, name), h('dd', {}, text)))),
-    drill.vms.length > 0 && [h('h2', {}, 'Guests'), table('Guests', guests, drill.vms.map(vm => row(guests, [vm.id, vm.from, vm.to ?? '–', seconds(vm.recoverySeconds)])))],
-    h('h2', {}, 'Timeline'), table('Timeline', moments, drill.timeline.map(m => row(moments, [seconds(m.at), m.text])), 'lines'),
+    drill.vms.length > 0 && [h('h2', {}, 'Guests'), table('Guests', guests, drill.vms.map(vm =>
+      row(guests, [nameOf(vm.id), vm.from, vm.to ?? '–', seconds(vm.recoverySeconds)])))],
+    h('h2', {}, 'Timeline'),
+    table('Timeline', moments, drill.timeline.map(m => row(moments, [seconds(m.at), named(m.text)])), 'lines'),
   ];
 }

@@ -1,50 +1,60 @@
-// Edits a guest's definition. Changes that others have made since the form was opened are not overwritten.
+// Edits a guest's definition. What others change meanwhile is kept, and a change of the same setting is a conflict.
 
-import { get } from './api.js';
-import { field, h, select, show } from './dom.js';
+import { cached, get, Refused, send } from './api.js';
+import { h, showNew, warning } from './dom.js';
+import { titleOf } from './names.js';
+import { tell } from './notice.js';
 import { forceBox } from './options.js';
-import { may, order } from './orders.js';
+import { failure, forcible, form, may } from './orders.js';
+import { settingsFields } from './settings.js';
 
 export function build(root, id) {
-  const place = h('section', {}, h('p', {}, 'Loading …'));
-  root.append(h('p', {}, h('a', { href: `#/guest/${id}` }, `← ${id}`)), h('h1', {}, `Edit ${id}`), place);
   if (!may('admin')) {
-    show(place, h('p', {}, 'Only an admin may edit guests.'));
+    root.append(h('h1', {}, `Edit ${titleOf(id)}`), h('p', {}, 'Only an admin may edit guests.'));
     return () => {};
   }
 
-  const force = forceBox();
-  const loaded = load().catch(error => show(place, h('p', { class: 'banner warn' }, error.message)));
-  return () => loaded;
+  const path = `/v1/resources/${id}`;
+  const [head, fields, force] = [h('div'), settingsFields(), forceBox()];
+  const editor = form('edit-guest', () => forcible(force.isSet(), save), fields.elements, force.element,
+    h('div', { class: 'row submit' }, h('button', { class: 'primary', id: 'save' }, 'Save')));
+  editor.hidden = true;
+  root.append(head, editor);
+  const [getResource, getGroups] = [cached(path, 10000), cached('/v1/groups', 10000)];
+  let digest = -1;
 
-  async function load() {
-    const [known, groups] = await Promise.all([get(`/v1/resources/${id}`), get('/v1/groups')]);
-    const guest = known.guest;
-    const number = (name, value, min) => h('input', { name, id: name, type: 'number', min, value: value === null ? '' : String(value) });
-    const form = h('form', { class: 'form', onsubmit: event => { event.preventDefault(); save(known.digest, form); } },
-      field('Name', h('input', { name: 'name', id: 'name', maxlength: '100', value: guest.name })),
-      field('Memory in MiB', number('memoryMib', guest.memoryMib, '1'), 'applies at the next start'),
-      field('CPUs', number('cpus', guest.cpus, '1'), 'applies at the next start'),
-      field('Group', select('group', [['', 'any node'], ...Object.keys(groups)], guest.group ?? '')),
-      field('Failback', select('failback', [['', 'group default'], ['true', 'yes'], ['false', 'no']], String(guest.failback ?? ''))),
-      field('Boot order', number('bootOrder', guest.bootOrder, '0'), 'lower first; empty for no order'),
-      field('Priority', number('priority', guest.priority ?? 0), 'higher is recovered first when room is short'),
-      field('Expendable', select('expendable', ['no', 'yes'], guest.expendable ? 'yes' : 'no'), 'shut down when a recovery needs its room'),
-      field('RTO in seconds', number('rtoSeconds', guest.rtoSeconds, '1'), 'recovery time objective; optional'),
-      force.element,
-      h('button', { class: 'primary', id: 'save' }, 'Save'));
-    show(place, form);
+  return async ({ status }) => {
+    const [resource, groups] = await Promise.all([getResource(status), getGroups(status), force.follow(status)]);
+    showNew(head, resource ? '' : getResource.error, error => [
+      h('p', {}, h('a', { href: `#/guest/${id}` }, `← ${titleOf(id)}`)), h('h1', {}, `Edit ${titleOf(id)}`),
+      error && warning(error),
+    ]);
+    if (groups) fields.offerGroups(Object.keys(groups));
+    if (resource) follow(resource);
+  };
+
+  // A poll that was under way during a save may bring an older definition.
+  function follow(resource) {
+    if (resource.digest <= digest) return;
+    digest = resource.digest;
+    fields.follow(resource.guest);
+    editor.hidden = false;
   }
 
-  async function save(digest, form) {
-    const value = name => form.elements[name].value.trim();
-    const number = name => value(name) === '' ? null : Number(value(name));
-    const change = {
-      name: value('name'), memoryMib: Number(value('memoryMib')), cpus: Number(value('cpus')), group: value('group') || null,
-      failback: value('failback') === '' ? null : value('failback') === 'true', bootOrder: number('bootOrder'), rtoSeconds: number('rtoSeconds'),
-      priority: number('priority'), expendable: value('expendable') === 'yes',
-    };
-    const query = new URLSearchParams({ digest, ...force.body() });
-    if (await order(`${id} saved`, 'PATCH', `/v1/resources/${id}?${query}`, change)) location.hash = `#/guest/${id}`;
+  async function save(isForced, offers) {
+    if (fields.conflict()) {
+      fields.conflict().focus();
+      return tell('Not saved: someone else has changed the same setting. Choose which value to keep.', 'bad');
+    }
+    const sent = digest;
+    try {
+      await send('PATCH', `${path}?digest=${sent}&force=${isForced}`, fields.changes());
+    } catch (error) {
+      if (error instanceof Refused) await get(path).then(follow, () => {});
+      const isOvertaken = error instanceof Refused && digest !== sent;
+      return isOvertaken ? save(isForced, offers) : tell(failure(error, offers), 'bad');
+    }
+    tell(`${titleOf(id)} saved.`);
+    location.hash = `#/guest/${id}`;
   }
 }

@@ -1,28 +1,32 @@
 // One guest: where it runs and why, and what can be done with it.
 
 import { cached, get } from './api.js';
-import { count, field, h, row, select, show, showNew, state, table, time } from './dom.js';
+import { definitions, field, h, row, select, showNew, state, table, time } from './dom.js';
+import { nameList, named, titleOf } from './names.js';
 import { forceBox } from './options.js';
-import { button, may, order, sure } from './orders.js';
-import { failover, gaps, migration, steady, title } from './indicators.js';
+import { button, forcible, may, order, sure } from './orders.js';
+import { failover, gaps, migration, steady } from './indicators.js';
 import { failoversIn } from './failovers.js';
 import { problemList } from './problems.js';
 import { ofGuest } from './rehearsals.js';
+import { describeSettings } from './settings.js';
 
 export function build(root, id) {
-  const head = h('section', {});
+  const [head, rehearsal, why, past] = [1, 2, 3, 4].map(() => h('section', {}));
   const live = h('section', { 'aria-live': 'polite' });
   const about = h('section', { id: 'about' });
-  const rehearsal = h('section', {});
   const showRehearsal = ofGuest(rehearsal, id);
-  const why = h('section', {});
-  const past = h('section', {});
   const force = forceBox();
   root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, rehearsal, about, why, past);
-  let known;
   const [getActivity, getExplained] = [cached('/v1/activity', 0), cached(`/v1/resources/${id}/explain`, 10000)];
+  const getResource = cached(`/v1/resources/${id}`, 10000);
+  const getEvents = cached(`/v1/history?subject=${encodeURIComponent(id)}&limit=20`, 5000);
+  const getHistory = cached('/v1/history?limit=1000', 10000);
 
-  return ({ status }) => Promise.all([showGuest(status), showLive(status), showRehearsal(status)]);
+  return ({ status }) => {
+    showHead(status);
+    return Promise.all([showLive, showAbout, showPast, showRehearsal, force.follow].map(part => part(status)));
+  };
 
   async function showLive(status) {
     const [activity, explained] = await Promise.all([getActivity(status), getExplained(status)]);
@@ -31,56 +35,97 @@ export function build(root, id) {
     const remark = guest?.actual !== 'migrating' && !own.some(p => p.subject === id) && guest?.reason;
     const [moving, protection] = [activity?.migrations.find(m => m.id === id), guest && steady(guest).protection];
     showNew(live, [moving, protection, explained?.protection?.answers, own, remark], ([move, forecast, answers]) => [
-      own.length > 0 && problemList(own), remark && h('p', { class: 'banner warn' }, remark),
+      own.length > 0 && problemList(own), remark && h('p', { class: 'banner warn' }, named(remark)),
       move && h('p', {}, migration(move)),
-      forecast && h('p', {}, 'If its node fails: ', failover(forecast), forecast.problem && ` (${forecast.problem})`),
+      forecast && h('p', {}, 'If its node fails: ', failover(forecast),
+        forecast.problem && ` (${named(forecast.problem)})`),
       gaps([forecast]), forecast && answers && questions(answers),
+    ]);
+    showNew(why, explained && { ...explained, protection: null }, () => explained && explanation(explained));
+  }
+
+  function showHead({ resources, nodes, stale, answeredBy }) {
+    const guest = resources.find(r => r.id === id);
+    if (!guest) return showNew(head, null, () => h('h1', {}, `${id} is not managed by HA`));
+    const { actual, requested, node } = guest;
+    const targets = nodes.filter(n => n.condition === 'online' && n.reachable && n.name !== node).map(n => n.name);
+    showNew(head, [actual, requested, node, stale && node !== answeredBy, targets], ([, , , isOld]) => [
+      h('h1', {}, titleOf(id)),
+      h('p', {}, state(actual, isOld), node && ` on ${node}`, requested !== actual && `, requested: ${requested}`),
+      may('operator') && actions(guest, targets, force),
     ]);
   }
 
-  async function showGuest(status) {
-    const guest = status.resources.find(r => r.id === id);
-    if (!guest) { show(head, h('h1', {}, `${id} is not managed by HA`)); show(about); show(why); return; }
-    const reason = guest.actual !== 'migrating' && guest.reason;
-    const shown = { ...guest, reason, blockers: null, protection: null };
-    const now = JSON.stringify([shown, status.stale, status.nodes.map(n => n.condition)]);
-    if (now === known) return;
-    known = now;
-    show(head, h('h1', {}, title(guest)), h('p', {}, state(guest.actual, status.stale && guest.node !== status.answeredBy), guest.node ? ` on ${guest.node}` : '', guest.requested !== guest.actual ? `, requested: ${guest.requested}` : ''),
-      actions(guest, status.nodes, force));
-    const [explained, events] = await Promise.all([get(`/v1/resources/${id}/explain`).catch(() => null), get(`/v1/history?subject=${encodeURIComponent(id)}&limit=20`).catch(() => [])]);
-    const [resource, history] = await Promise.all([
-      get(`/v1/resources/${id}`).catch(() => null), get('/v1/history?limit=1000').catch(() => []),
-    ]);
-    show(about, lastFailover(id, history), resource && settings(resource.guest));
-    if (explained) show(why, explanation(explained));
-    show(past, h('h2', {}, 'History'), events.length === 0 ? h('p', {}, 'No events.')
-      : h('ul', { class: 'events' }, events.reverse().map(e => h('li', {}, h('time', { datetime: e.at }, time(e.at)), ' ', e.text, e.by && ` (${e.by})`))));
+  async function showAbout(status) {
+    const [resource, history] = await Promise.all([getResource(status), getHistory(status)]);
+    const last = lastFailover(id, history ?? []);
+    showNew(about, [resource?.guest, last?.textContent], ([guest]) => [last, guest && settings(guest)]);
+  }
+
+  async function showPast(status) {
+    const item = e => h('li', {}, h('time', { datetime: e.at }, time(e.at)), ' ', named(e.text), e.by && ` (${e.by})`);
+    showNew(past, await getEvents(status), events => events && [h('h2', {}, 'History'),
+      events.length === 0 ? h('p', {}, 'No events.') : h('ul', { class: 'events' }, events.toReversed().map(item))]);
   }
 }
 
-function actions(guest, nodes, force) {
-  const path = `/v1/resources/${guest.id}`;
-  const to = select('target', nodes.filter(n => n.condition === 'online' && n.name !== guest.node).map(n => n.name));
-  const set = (requested, text) => () => order(`${text} of ${guest.id} requested`, 'PUT', `${path}/state`, { requested, ...force.body() });
-  const move = () => ({ target: to.value, ...force.body() });
-  return may('operator') && h('div', { class: 'row actions' },
-    guest.requested !== 'started' && button('start', 'Start', 'operator', set('started', 'Start')),
-    guest.requested === 'started' && button('stop', 'Stop', 'operator', async () => await sure(`Shut ${title(guest)} down?`, 'Stop') && set('stopped', 'Shutdown')()),
-    guest.requested !== 'ignored' && button('ignore', 'Ignore', 'operator', set('ignored', 'Ignoring')),
-    guest.actual === 'error' && button('clear', 'Retry', 'operator', () => order(`Retry of ${guest.id} requested`, 'POST', `${path}/clear`)),
-    guest.actual === 'started' && to.options.length > 0 && h('span', { class: 'row' }, field('Target', to),
-      button('migrate', 'Migrate', 'operator',
-        () => order(`Migration of ${guest.id} to ${to.value} started`, 'POST', `${path}/migrate`, move())),
-      button('relocate', 'Relocate', 'operator', async () => await sure(`Stop ${title(guest)} and start it on ${to.value}?`, 'Relocate')
-        && order(`Relocation of ${guest.id} to ${to.value} started`, 'POST', `${path}/relocate`, move()))),
-    may('admin') && h('a', { class: 'button', id: 'edit', href: `#/edit/${guest.id}` }, 'Edit'),
-    button('remove', 'Remove from HA', 'admin', async () => {
-      if (await sure(`Remove ${title(guest)} from HA? It keeps running, but will not fail over.`, 'Remove')
-        && await order(`${guest.id} removed`, 'DELETE', path)) location.hash = '#/';
-    }, 'danger'),
-    guest.actual === 'started' && h('small', {},
+function actions({ id, actual, requested }, targets, force) {
+  const path = `/v1/resources/${id}`;
+  const to = select('target', targets);
+  const command = (text, method, action, body) => forcible(force.isSet(), (isForced, offers) =>
+    order(text, method, `${path}/${action}`, { ...body, force: isForced }, offers));
+  const request = (text, body) => command(`${text} of ${titleOf(id)} requested`, 'PUT', 'state', body);
+  const move = (text, action, target) =>
+    command(`${text} of ${titleOf(id)} to ${target} started`, 'POST', action, { target });
+
+  // Asks for an optional time with the confirmation.
+  async function confirmed(question, label, hint, act) {
+    const limit = h('input', { id: 'limit', type: 'number', min: '0', step: 'any' });
+    const details = field(hint, limit, 'optional');
+    if (await sure(question, label, { details })) await act(limit.value === '' ? null : Number(limit.value));
+  }
+  const stop = () => confirmed(`Shut ${titleOf(id)} down?`, 'Stop', 'Kill it after (s)',
+    stopWithinSeconds => request('Shutdown', { requested: 'stopped', stopWithinSeconds }));
+  const ignore = () => confirmed(`Leave ${titleOf(id)} alone? It will not fail over.`, 'Ignore', 'For (hours)',
+    hours => request('Ignoring', { requested: 'ignored', forSeconds: hours && 3600 * hours }));
+  async function relocate() {
+    const target = to.value;
+    const question = `Stop ${titleOf(id)} and start it on ${target}?`;
+    if (await sure(question, 'Relocate')) await move('Relocation', 'relocate', target);
+  }
+
+  const power = requested === 'started' ? button('stop', 'Stop', 'operator', stop)
+    : button('start', 'Start', 'operator', () => request('Start', { requested: 'started' }));
+  power.dataset.slot = 'power';
+  const retry = () => order(`Retry of ${titleOf(id)} requested`, 'POST', `${path}/clear`);
+  return h('div', { class: 'row actions' },
+    power,
+    requested !== 'ignored' && button('ignore', 'Ignore', 'operator', ignore),
+    actual === 'error' && button('clear', 'Retry', 'operator', retry),
+    actual === 'started' && targets.length > 0 && h('span', { class: 'row' }, field('Target', to),
+      button('migrate', 'Migrate', 'operator', () => move('Migration', 'migrate', to.value)),
+      button('relocate', 'Relocate', 'operator', relocate)),
+    may('admin') && h('a', { class: 'button', id: 'edit', href: `#/edit/${id}` }, 'Edit'),
+    button('remove', 'Remove from HA', 'admin', () => remove(id), 'danger'),
+    actual === 'started' && targets.length > 0 && h('small', {},
       'Migrate moves it while it keeps running. Relocate shuts it down, and boots it on the target.'));
+}
+
+// References are purged only if the dialog has listed them.
+async function remove(id) {
+  const [rules, dependents] = await Promise.all([get('/v1/affinity'), get(`/v1/definitions?after=${id}`)]);
+  const effects = [
+    ...Object.entries(rules).filter(([, rule]) => rule.resources.includes(id))
+      .map(([name, rule]) => rule.resources.length > 2 ? `It leaves rule ${name}.` : `Rule ${name} is removed.`),
+    ...dependents.length > 0 ? [`No longer started after it: ${nameList(dependents.map(each => each.id))}.`] : [],
+  ];
+  const purge = effects.length > 0;
+  const details = purge && h('ul', {}, effects.map(effect => h('li', {}, effect)));
+  const question = `Remove ${titleOf(id)} from HA? It keeps running, but will not fail over.`;
+  if (!await sure(question, purge ? 'Remove with its references' : 'Remove', { details })) return;
+  const offers = { '--purge': ['Remove with its references', () => remove(id)] };
+  const path = `/v1/resources/${id}?purge=${purge}`;
+  if (await order(`${titleOf(id)} removed`, 'DELETE', path, {}, offers)) location.hash = '#/';
 }
 
 function lastFailover(id, history) {
@@ -89,35 +134,30 @@ function lastFailover(id, history) {
 }
 
 function settings(guest) {
-  const rows = {
-    Size: `${guest.memoryMib} MiB, ${count(guest.cpus, 'CPU')}`,
-    Disks: guest.disks.map(disk => [`${disk.storage}: ${disk.path}`, h('br')]),
-    Priority: `${guest.priority ?? 0}${guest.expendable ? ', expendable' : ''}`,
-    Group: guest.group ?? 'any node',
-    'If it fails': `${count(guest.maxRestart, 'restart')} in place, then ${count(guest.maxRelocate, 'other node')}`,
-    'If its storage fails': guest.onStorageFailure,
-    'If it does not stop': guest.onStopFailure,
-    'If it shuts down': guest.onShutdown,
-    'Health check': guest.health?.kind ?? 'none',
-  };
-  const known = Object.entries(rows).filter(([, value]) => value);
-  return [h('h2', {}, 'Settings'), h('dl', { class: 'settings' }, known.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))];
+  const [[, common], ...others] = describeSettings(guest);
+  const disks = guest.disks.map(disk => ['Disk', `${disk.storage}: ${disk.path}`]);
+  const section = ([title, rows]) => rows.length > 0 && h('div', {}, h('h3', {}, title), definitions(rows));
+  return [h('h2', {}, 'Settings'), definitions([...common, ...disks]),
+    h('details', {}, h('summary', {}, 'Policies'), h('div', { class: 'columns' }, others.map(section)))];
 }
 
 function questions(answers) {
   const columns = ['Question', 'OK', 'Answer', 'Evidence'];
   const marks = { protected: 'yes', unprotected: 'no' };
   return table('What its protection rests on', columns, answers.map(a => row(columns, [
-    a.question, state(marks[a.state] ?? a.state), a.text, a.ageSeconds === null ? 'none' : `${a.ageSeconds} s old`,
+    a.question, state(marks[a.state] ?? a.state), named(a.text),
+    a.ageSeconds === null ? 'none' : `${a.ageSeconds} s old`,
   ])));
 }
 
 function explanation(explained) {
   const columns = ['Node', 'Priority', 'Other guests', 'Free memory', 'Excluded because'];
   return [
-    h('h2', {}, 'Placement'), h('p', {}, explained.why), explained.rules.length > 0 && h('ul', {}, explained.rules.map(r => h('li', {}, r))),
+    h('h2', {}, 'Placement'), h('p', {}, named(explained.why)),
+    explained.rules.length > 0 && h('ul', {}, explained.rules.map(r => h('li', {}, named(r)))),
     table('Nodes for this guest', columns, explained.nodes.map(n => row(columns, [
-      `${n.node}${n.current ? ' (current)' : ''}${n.chosen ? ' (best)' : ''}`, n.priority ?? '–', n.running, `${n.freeMemoryMib} MiB`, n.refusal,
+      `${n.node}${n.current ? ' (current)' : ''}${n.chosen ? ' (best)' : ''}`, n.priority ?? '–', n.running,
+      `${n.freeMemoryMib} MiB`, named(n.refusal),
     ]))),
   ];
 }

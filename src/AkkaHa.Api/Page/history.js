@@ -3,6 +3,7 @@
 import { get } from './api.js';
 import { count, h, pager, row, show, table, time } from './dom.js';
 import { failoversIn, isDrill, timeline } from './failovers.js';
+import { named } from './names.js';
 
 const mostEvents = 10000;
 
@@ -27,7 +28,8 @@ export function build(root) {
 
   function render() {
     const columns = ['Time', 'Event', 'User'];
-    const rows = pages.slice(events).map(e => row(columns, [h('time', { datetime: e.at }, time(e.at)), e.text, e.by]));
+    const rows = pages.slice(events)
+      .map(e => row(columns, [h('time', { datetime: e.at }, time(e.at)), named(e.text), e.by]));
     const older = h('button', { type: 'button', onclick: () => { limit += 1000; load(); } }, 'Load older events');
     show(list, rows.length === 0 ? h('p', {}, 'No events yet.') : table('Events', columns, rows, 'lines'), pages.controls(),
       events.length === limit && limit < mostEvents && older);

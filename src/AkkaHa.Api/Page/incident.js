@@ -46,8 +46,8 @@ export function incident({ node, guests, back }) {
 async function confirmOff({ name, boot }) {
   const question = `Have you verified that ${name} is powered off? `
     + 'If it is still running, its guests will run twice and corrupt their disks.';
-  if (await sure(question, 'It is off', name)) {
-    order(`${name} confirmed as off`, 'POST', `/v1/nodes/${name}/confirm-off`, { boot, iKnowItIsOff: true });
+  if (await sure(question, 'It is off', { word: name })) {
+    await order(`${name} confirmed as off`, 'POST', `/v1/nodes/${name}/confirm-off`, { boot, iKnowItIsOff: true });
   }
 }
 

@@ -2,14 +2,13 @@
 
 import { get, seldom } from './api.js';
 import { count, h } from './dom.js';
+import { nameList } from './names.js';
 
 export const runs = guest => guest.actual === 'started' || guest.actual === 'migrating';
 
 // A guest without what changes by the second, so that it is redrawn only for news.
 export const steady = guest =>
   ({ ...guest, blockers: null, protection: guest.protection && { ...guest.protection, evidenceAgeSeconds: null } });
-
-export const title = guest => guest.name ? `${guest.name} (${guest.id})` : guest.id;
 
 export function runningByNode(status) {
   const counts = new Map();
@@ -20,12 +19,13 @@ export function runningByNode(status) {
 // Returns a function that gives the running unmanaged guests, as last known. It does not wait, because all nodes are asked.
 export function unmanagedGuests() {
   const isDue = seldom(30000);
-  let [known, managed] = [null, -1];
+  let [known, basis] = [null, ''];
   return (status, onNews) => {
-    if (isDue(managed !== status.resources.length)) {
+    const now = [status.resources.length, status.nodes.map(node => node.reachable)].join();
+    if (isDue(now !== basis)) {
       get('/v1/unmanaged', 30000).then(all => { known = all.filter(each => each.running).map(each => each.found); onNews(); }, () => {});
     }
-    managed = status.resources.length;
+    basis = now;
     return known;
   };
 }
@@ -39,7 +39,7 @@ export const usage = ({ cpus, memoryMib, used }) =>
 export const migration = ({ to, percent }) => h('span', { class: 'gauge' }, `Migrating to ${to}: ${percent} %`,
   h('progress', { 'aria-label': 'Migration', max: 100, value: percent }));
 
-const displaced = ({ displaces }) => displaces ? `, where it shuts down ${displaces.join(', ')}` : '';
+const displaced = ({ displaces }) => displaces ? `, where it shuts down ${nameList(displaces)}` : '';
 
 export const failover = protection => protection && ({
   protected: `fails over to ${protection.target}${displaced(protection)}`,

@@ -1,8 +1,11 @@
 // Routes to a page, and refreshes it while it is visible.
 
-import { answering, get, hasPassword, otherNodes, Refused, remember, signIn, signOut } from './api.js';
-import { field, h, show, showNew } from './dom.js';
+import { answering, getSession, getStatus, hasPassword, otherNodes, Refused, signOut } from './api.js';
+import { h, show, showNew } from './dom.js';
+import { idOf, learnNames } from './names.js';
+import { dismiss } from './notice.js';
 import { prepare } from './orders.js';
+import { signInForm, trust } from './signin.js';
 import * as add from './add.js';
 import * as drill from './drill.js';
 import * as drills from './drills.js';
@@ -23,108 +26,115 @@ const pages = {
   rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills],
   rehearsals: ['Rehearsals', rehearsals], history: ['History', history],
 };
-const trust = 'Import /etc/akkaha/ca.pem of any node into your browser as a trusted authority. '
-  + 'It then shows no warning, and this page continues from another node when its own fails.';
 const hidden = { guest, add, edit, drill };
-const content = document.getElementById('content');
-const notice = document.getElementById('notice');
-const away = document.getElementById('away');
-let update = () => {};
+const [content, menu, who, away, relay] = ['content', 'menu', 'who', 'away', 'relay']
+  .map(id => document.getElementById(id));
+// Null while nobody is signed in.
+let update = null;
 let timer;
-let dismissed;
-
-function tell(text, isBad = false) {
-  clearTimeout(dismissed);
-  show(notice, h('span', {}, text), isBad && h('button', { type: 'button', onclick: () => { notice.hidden = true; } }, 'Close'));
-  notice.className = isBad ? 'bad' : '';
-  notice.hidden = false;
-  if (!isBad) dismissed = setTimeout(() => { notice.hidden = true; }, 6000);
-}
+let polls = 0;
 
 // Marks all that is shown as old. Without a reason, the cluster has answered again.
 function showAway(reason) {
   document.body.classList.toggle('away', Boolean(reason));
   away.hidden = !reason;
-  if (reason) document.title = '? AkkaHa';
-  const links = otherNodes().map(url => h('a', { class: 'button', href: `${url}/${location.hash}` }, new URL(url).hostname));
+  if (reason) [document.title, relay.hidden] = ['? AkkaHa', true];
+  const link = url => h('a', { class: 'button', href: `${url}/${location.hash}` }, new URL(url).hostname);
+  const links = otherNodes().map(link);
   showNew(away, reason ?? '', () => reason && [
     h('p', {}, h('strong', {}, reason), ' The state of the cluster is unknown.'),
     links.length > 0 && [h('p', { class: 'row' }, 'Open another node:', links), h('small', {}, trust)],
   ]);
 }
 
+const route = () => decodeURIComponent(location.hash.replace(/^#\/?/, '')).split('/');
+
 function open() {
-  const [name, argument] = decodeURIComponent(location.hash.replace(/^#\/?/, '')).split('/');
+  const [name, argument] = route();
   const page = pages[name]?.[1] ?? hidden[name] ?? overview;
-  show(document.getElementById('menu'), Object.entries(pages).map(([key, [title]]) => h('a', { href: `#/${key}`, 'aria-current': key === name ? 'page' : null }, title)));
+  show(menu, Object.entries(pages).map(([key, [title]]) =>
+    h('a', { href: `#/${key}`, 'aria-current': key === name ? 'page' : null }, title)));
   content.replaceChildren();
   content.setAttribute('aria-busy', 'true');
   update = page.build(content, argument);
-  look();
+  poll();
 }
 
-async function look(changed = false) {
+async function poll() {
   clearTimeout(timer);
-  if (document.hidden) return;
-  try {
-    const status = await getStatus();
-    document.title = status.health === 'critical' ? '✕ AkkaHa' : 'AkkaHa';
-    showAway(null);
-    const current = update;
-    await current({ status, changed });
-    if (current === update) content.setAttribute('aria-busy', 'false');
-    if (answering()) tell(`This node is unreachable. Showing data from ${status.answeredBy}.`);
-  } catch (error) {
-    if (error instanceof Refused && error.status === 401) return ask(hasPassword() ? error.message : '');
-    showAway(error.message);
-  }
-  // A second poll may have started meanwhile; only one may go on.
+  if (document.hidden || !update) return;
+  const number = ++polls;
+  const isNewest = () => number === polls;
+  // Trying all nodes can take long, and a verdict must not outlive its node by that.
+  const slow = setTimeout(() => isNewest() && away.hidden && showAway('The node does not answer.'), patience);
+  const { status, error } = await getStatus().then(status => ({ status }), error => ({ error }));
+  clearTimeout(slow);
+  if (!isNewest()) return;
+  if (isSignedOut(error)) return leave(error.message);
+  timer = setTimeout(poll, Math.max(pause, 1000 * (error?.waitSeconds ?? 0)));
+  showAway(error?.message);
+  if (status) await present(status);
+}
+
+// The next poll does not wait for this: a page's slowest request must not hold up the status.
+async function present(status) {
+  learnNames(status.resources);
+  const [name, argument] = route();
+  if (['guest', 'edit'].includes(name) && idOf(argument) !== argument) location.replace(`#/${name}/${idOf(argument)}`);
+  document.title = status.health === 'critical' ? '✕ AkkaHa' : 'AkkaHa';
+  relay.hidden = !answering();
+  showNew(relay, status.answeredBy, node => `This node is unreachable. Showing data from ${node}.`);
+  const current = update;
+  await current({ status });
+  if (current === update) content.setAttribute('aria-busy', 'false');
+}
+
+const isSignedOut = error => error instanceof Refused && error.status === 401;
+
+function enter(session) {
+  prepare(session.role);
+  show(who, `${session.name} (${session.role}) `,
+    hasPassword() && h('button', { type: 'button', id: 'sign-out', onclick: () => leave('') }, 'Sign out'));
+  open();
+}
+
+// It does not reload the page, since the node that served that may be down.
+function leave(reason) {
+  const form = signInForm(hasPassword() ? reason : '', enter);
+  signOut();
   clearTimeout(timer);
-  timer = setTimeout(look, pause);
-}
-
-// Trying all nodes can take long, and a verdict must not outlive its node by that.
-function getStatus() {
-  const slow = setTimeout(() => away.hidden && showAway('The node does not answer.'), patience);
-  return get('/v1/status').finally(() => clearTimeout(slow));
-}
-
-async function begin() {
-  try {
-    const session = await get('/v1/session');
-    remember(session.peers);
-    prepare(session.role, tell);
-    show(document.getElementById('who'), `${session.name} (${session.role}) `, hasPassword() && h('button', { type: 'button', id: 'sign-out', onclick: () => { signOut(); location.reload(); } }, 'Sign out'));
-    open();
-  } catch (error) {
-    if (error instanceof Refused && error.status === 401) ask(hasPassword() ? error.message : '');
-    else { showAway(error.message); setTimeout(begin, pause); }
-  }
-}
-
-function ask(reason) {
-  clearTimeout(timer);
+  [update, polls, relay.hidden, document.title] = [null, polls + 1, true, 'AkkaHa'];
+  document.querySelector('dialog')?.close();
   showAway(null);
-  const form = h('form', {
-    class: 'form sign-in', onsubmit: event => {
-      event.preventDefault();
-      signIn(form.elements.name.value, form.elements.password.value);
-      begin();
-    },
-  }, h('h1', {}, 'Sign in'), reason && h('p', { class: 'banner warn' }, reason),
-  field('User name', h('input', { name: 'name', id: 'name', autocomplete: 'username', required: true, autofocus: true })),
-  field('Password', h('input', { name: 'password', id: 'password', type: 'password', autocomplete: 'current-password', required: true })),
-  h('button', { class: 'primary' }, 'Sign in'),
-  location.protocol === 'https:' && h('details', {}, h('summary', {}, 'Has your browser warned about the certificate?'), trust));
+  dismiss();
+  show(menu);
+  show(who);
   show(content, form);
   form.elements.name.focus();
 }
 
-addEventListener('hashchange', () => { open(); content.focus({ preventScroll: true }); });
+function begin() {
+  getSession().then(enter, error => {
+    if (isSignedOut(error)) return leave(error.message);
+    showAway(error.message);
+    setTimeout(begin, Math.max(pause, 1000 * (error.waitSeconds ?? 0)));
+  });
+}
+
+addEventListener('hashchange', () => {
+  if (!update) return;
+  open();
+  content.focus({ preventScroll: true });
+});
+document.querySelector('.skip').addEventListener('click', event => {
+  // Its target is not a route.
+  event.preventDefault();
+  content.focus();
+});
 document.addEventListener('visibilitychange', () => {
   // A hidden tab does not poll, so its verdict is old when it is shown again.
-  if (document.hidden) document.body.classList.add('away');
-  look();
+  if (document.hidden && update) document.body.classList.add('away');
+  poll();
 });
-document.addEventListener('changed', () => look(true));
+document.addEventListener('changed', poll);
 begin();

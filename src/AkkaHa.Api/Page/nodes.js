@@ -1,9 +1,10 @@
 // The nodes, rolling maintenance, load balancing and votes.
 
-import { cached, get } from './api.js';
-import { condition, count, field, h, row, show, showNew, state, table, time } from './dom.js';
+import { cached } from './api.js';
+import { condition, count, field, h, hide, row, show, showNew, state, table, time, warning } from './dom.js';
 import { runningByNode } from './indicators.js';
-import { button, may, order, sure } from './orders.js';
+import { named, nameOf } from './names.js';
+import { button, form, may, order, sure } from './orders.js';
 import * as shutdown from './shutdown.js';
 
 const policies = {
@@ -15,32 +16,36 @@ const policies = {
 
 export function build(root) {
   const [list, rolling, balance, quorum, power] = ['nodes', 'rolling', 'balance', 'quorum', 'shutdown'].map(id => h('section', { id }));
-  const form = h('div', {}, may('admin') && rollingForm());
+  const starter = h('div', {}, may('admin') && rollingForm());
   const policy = h('p', { id: 'shutdown-policy' });
-  show(root, h('h1', {}, 'Nodes'), list, policy, h('h2', {}, 'Rolling maintenance'), rolling, form,
-    h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', showPlan), balance, quorum, power);
+  show(root, h('h1', {}, 'Nodes'), list, policy, h('h2', {}, 'Rolling maintenance'), rolling, starter,
+    h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', askForPlan), balance, quorum, power);
   const [getRolling, getQuorum] = [cached('/v1/rolling', 0), cached('/v1/quorum', 10000)];
   const showShutdown = shutdown.build(power);
-  let isBalancing = false;
+  let status, getPlan;
 
-  return async function update({ status }) {
+  return async function update(news) {
+    ({ status } = news);
     const running = runningByNode(status);
     showNew(list, status.nodes.map(n => [n, running.get(n.name) ?? 0]), nodes);
     showNew(policy, status.shutdownPolicy, name => name && `Shutdown policy: ${name}. ${policies[name]}`);
-    const [run, voters] = await Promise.all([getRolling(status), getQuorum(status), isBalancing && showPlan(), showShutdown(status)]);
+    const [run, voters] = await Promise.all([
+      getRolling(status), getQuorum(status), getPlan && showPlan(), showShutdown(status),
+    ]);
     if (run) showNew(rolling, run, progress);
-    form.hidden = run?.state === 'running';
+    hide(starter, run?.state === 'running');
     showNew(quorum, voters, () => voters && votes(voters));
   };
 
-  async function showPlan() {
-    const plan = await get('/v1/rebalance').catch(error => ({ error: error.message }));
-    isBalancing = plan.running;
-    showNew(balance, plan, () => plan.error ? h('p', { class: 'banner warn' }, plan.error) : planned(plan, apply));
+  function askForPlan() {
+    getPlan = cached('/v1/rebalance', 10000);
+    return status && showPlan();
   }
 
-  async function apply() {
-    if (await order('Rebalancing requested', 'POST', '/v1/rebalance')) await showPlan();
+  async function showPlan() {
+    const plan = await getPlan(status);
+    const apply = () => order('Rebalancing requested', 'POST', '/v1/rebalance');
+    showNew(balance, plan ?? getPlan.error, () => plan ? planned(plan, apply) : warning(getPlan.error));
   }
 }
 
@@ -48,7 +53,7 @@ function nodes(all) {
   const columns = ['Node', 'State', 'Reachable', 'Guests', 'Details', ''];
   return table('Nodes', columns, all.map(([n, running]) => row(columns, [
     `${n.name}${n.crm ? ' (CRM)' : ''}`, condition(n), n.reachable ? 'yes' : 'no', running,
-    [n.reason, n.fence].filter(Boolean).join('; '), maintenance(n),
+    named([n.reason, n.fence].filter(Boolean).join('; ')), maintenance(n),
   ])));
 }
 
@@ -60,14 +65,18 @@ function maintenance({ name, condition }) {
 }
 
 function rollingForm() {
-  const [command, reboot] = [h('input', { id: 'rolling-command' }), h('input', { id: 'rolling-reboot', type: 'checkbox' })];
-  const onsubmit = async event => {
-    event.preventDefault();
+  const command = h('input', { id: 'rolling-command' });
+  const [reboot, downtime] = ['reboot', 'downtime']
+    .map(name => h('input', { id: `rolling-${name}`, type: 'checkbox' }));
+  const offers = { '--run NAME': ['Command'], '--reboot': ['Reboot'], '--allow-downtime': ['Allow downtime'] };
+  async function start() {
     if (!await sure(`Drain ${reboot.checked ? 'and reboot ' : ''}every node, one at a time?`, 'Start')) return;
-    order('Rolling maintenance started', 'POST', '/v1/rolling', { command: command.value.trim(), reboot: reboot.checked });
-  };
-  return h('form', { class: 'form', onsubmit }, field('Command', command, 'a name in akkaha.maintenance.commands'),
-    field('Reboot', reboot), h('button', { id: 'start-rolling' }, 'Start'));
+    const body = { command: command.value.trim(), reboot: reboot.checked, allowDowntime: downtime.checked };
+    await order('Rolling maintenance started', 'POST', '/v1/rolling', body, offers);
+  }
+  return form('rolling-form', start, field('Command', command, 'a name in akkaha.maintenance.commands'),
+    field('Reboot', reboot), field('Allow downtime', downtime, 'for guests that cannot migrate live'),
+    h('button', { id: 'start-rolling' }, 'Start'));
 }
 
 function progress(run) {
@@ -75,7 +84,7 @@ function progress(run) {
   const stop = () => order('Rolling maintenance stopped', 'POST', '/v1/rolling/stop');
   return [
     h('p', { class: run.state === 'stopped' ? 'banner warn' : '' },
-      `Started ${time(run.startedAt)}, ${run.state}${run.detail && `: ${run.detail}`}.`),
+      `Started ${time(run.startedAt)}, ${run.state}${run.detail && `: ${named(run.detail)}`}.`),
     h('p', { class: 'row' }, run.nodes.map(n => h('span', { class: 'chip' }, `${n.name} `, state(n.step))),
       run.state === 'running' && button('stop-rolling', 'Stop', 'operator', stop, 'danger')),
   ];
@@ -86,7 +95,7 @@ function planned({ nodes, moves, balanced, running }, apply) {
   const change = (n, key) => `${n.before[key]} % → ${n.after[key]} %`;
   return [
     table('Load', columns, nodes.map(n => row(columns, [n.node, change(n, 'cpuPercent'), change(n, 'memoryPercent')]))),
-    h('p', { class: 'chips' }, moves.map(m => h('span', { class: 'chip' }, `${m.id}: ${m.from} → ${m.to}`))),
+    h('p', { class: 'chips' }, moves.map(m => h('span', { class: 'chip' }, `${nameOf(m.id)}: ${m.from} → ${m.to}`))),
     !balanced && h('p', {}, 'The load stays uneven: no further live migration helps within the rules and N+1.'),
     balanced && moves.length === 0 && h('p', {}, 'The cluster is balanced.'),
     running ? h('p', {}, `Rebalancing: ${count(moves.length, 'migration')} left.`)

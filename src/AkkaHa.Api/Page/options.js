@@ -1,7 +1,8 @@
 // Admission control and automatic protection.
 
-import { get } from './api.js';
-import { field, h, row, table } from './dom.js';
+import { cached } from './api.js';
+import { field, h, hide, row, table } from './dom.js';
+import { named } from './names.js';
 import { button, may, order } from './orders.js';
 
 export const path = '/v1/cluster/options';
@@ -17,14 +18,18 @@ export function render(options) {
     toggle('admissionControl', 'Admission control', 'It refuses changes that would leave a guest without a failover target.'),
     toggle('autoProtect', 'Automatic protection', `It adds guests that have run for ${options.autoProtectAfterSeconds} s.`),
     options.unprotected.length > 0 && table('Unprotected guests', columns,
-      options.unprotected.map(guest => row(columns, [guest.name, guest.node, guest.status, guest.reason]))),
+      options.unprotected.map(guest => row(columns, [guest.name, guest.node, guest.status, named(guest.reason)]))),
   ];
 }
 
 // A checkbox that appears only while admission control is on.
 export function forceBox() {
-  const [box, element] = [h('input', { id: 'force', type: 'checkbox' }), h('div')];
-  const offer = options => options.admissionControl && element.append(field('Override admission control', box));
-  if (may('operator')) get(path).then(offer, () => {});
-  return { element, body: () => box.checked ? { force: true } : {} };
+  const box = h('input', { id: 'force', type: 'checkbox' });
+  const element = h('div', { hidden: true }, field('Override admission control', box));
+  const getOptions = cached(path, 60000);
+  return {
+    element,
+    isSet: () => box.checked && !element.hidden,
+    follow: async status => hide(element, !may('operator') || !(await getOptions(status))?.admissionControl),
+  };
 }

@@ -5,6 +5,7 @@ import { condition, count, h, showNew } from './dom.js';
 import * as guests from './guests.js';
 import { hostsDown, incident, incidentsOf } from './incident.js';
 import { runningByNode, runs, unmanagedGuests, usage, verdict } from './indicators.js';
+import { named } from './names.js';
 import { may } from './orders.js';
 import { needsAttention, problemList } from './problems.js';
 
@@ -69,10 +70,7 @@ function outage(incidents, problems) {
   return [incidents.map(incident), apart.length > 0 && problemList(apart), folded(`Details: ${count(more.length, 'problem')}`, more)];
 }
 
-// Stays open while its problems change.
-let isOpen = false;
-const folded = (title, problems) => h('details', { open: isOpen, ontoggle: event => { isOpen = event.target.open; } },
-  h('summary', {}, title), problemList(problems));
+const folded = (title, problems) => h('details', {}, h('summary', { id: 'more' }, title), problemList(problems));
 
 function unmanagedLine(names) {
   const listed = names.slice(0, mostNames).join(', ') + (names.length > mostNames ? ', …' : '');
@@ -85,5 +83,5 @@ function card({ node, running, load, unmanaged }) {
   return h('a', { class: 'card', id: `node-${node.name}`, href: '#/nodes' },
     h('strong', {}, node.name), condition(node),
     h('span', {}, node.condition === 'arbiter' ? 'votes only' : facts.filter(Boolean).join(', ')),
-    node.reachable && load && usage(load), node.reason && h('small', {}, node.reason));
+    node.reachable && load && usage(load), node.reason && h('small', {}, named(node.reason)));
 }

@@ -2,7 +2,8 @@
 
 import { cached, send } from './api.js';
 import { h, row, show, showNew, state, table, time } from './dom.js';
-import { gaps, steady, title, verdict } from './indicators.js';
+import { gaps, steady, verdict } from './indicators.js';
+import { named, titleOf } from './names.js';
 import * as options from './options.js';
 import { button } from './orders.js';
 
@@ -35,7 +36,7 @@ const verdictsIn = ({ stale, health, resources }) =>
 
 function exposed(status) {
   const guests = status.resources.filter(r => r.protection?.problem);
-  const item = r => h('li', {}, h('a', { href: `#/guest/${r.id}` }, title(r)), `: ${r.protection.problem}`);
+  const item = r => h('li', {}, h('a', { href: `#/guest/${r.id}` }, titleOf(r.id)), `: ${named(r.protection.problem)}`);
   return [verdict(status), gaps(status.resources.map(r => r.protection)),
     guests.length > 0 && h('ul', {}, guests.slice(0, mostGuests).map(item)),
     guests.length > mostGuests && h('p', {}, 'Filter the overview by "unprotected" to see them all.')];
@@ -43,7 +44,7 @@ function exposed(status) {
 
 function checklists(items, status) {
   const item = i => h('li', {}, state(!i.problem ? 'ok' : i.required ? 'failed' : 'warning'),
-    h('span', {}, h('strong', {}, i.name), i.problem && [`: ${i.problem}.`, h('small', {}, i.remedy)]));
+    h('span', {}, h('strong', {}, i.name), i.problem && [`: ${named(i.problem)}.`, h('small', {}, i.remedy)]));
   const list = (name, some) => [h('h2', {}, `${name}: ${some.filter(i => !i.problem).length} of ${some.length}`),
     h('ul', { class: 'checklist' }, some.map(item))];
   return [list('Minimum requirements', items.filter(i => i.required)), list('Production checklist', items.filter(i => !i.required)),

@@ -1,7 +1,8 @@
 // Shuts the whole cluster down, and shows the plan and the progress.
 
 import { cached, send } from './api.js';
-import { field, h, row, show, showNew, state, table, time } from './dom.js';
+import { field, h, hide, row, show, showNew, state, table, time, warning } from './dom.js';
+import { nameList } from './names.js';
 import { button, may, order, sure } from './orders.js';
 
 const path = '/v1/cluster/shutdown';
@@ -19,21 +20,24 @@ export function build(root) {
     preview);
   show(root, h('h2', {}, 'Cluster shutdown'), progress, form);
   const getShutdown = cached(path, 0);
+  let [index, planned] = [null, null];
 
   return async status => {
+    index = status.committedIndex;
+    if (planned !== null && planned !== index) await plan();
     const current = await getShutdown(status);
     if (!current) return;
-    form.hidden = current.startedAt !== null;
+    hide(form, current.startedAt !== null);
     showNew(progress, current, () => form.hidden && running(current));
   };
 
   async function plan() {
-    show(preview, await send('POST', `${path}/plan`, request())
-      .then(stages, error => h('p', { class: 'banner warn' }, error.message)));
+    planned = index;
+    show(preview, await send('POST', `${path}/plan`, request()).then(stages, error => warning(error.message)));
   }
 
   async function begin() {
-    if (await sure(`Shut all guests ${powerOff.checked ? 'and hosts ' : ''}down?`, 'Shut down', 'shutdown'))
+    if (await sure(`Shut all guests ${powerOff.checked ? 'and hosts ' : ''}down?`, 'Shut down', { word: 'shutdown' }))
       await order('Cluster shutdown started', 'POST', path, request());
   }
 }
@@ -47,7 +51,7 @@ function stages({ stages, neededSeconds, killAfterSeconds }) {
   const columns = ['Stage', 'Starts by', 'Guests', 'State'];
   return [
     table('Shutdown stages', columns, stages.map((stage, index) => row(columns, [
-      index + 1, `${stage.startsBySeconds} s`, stage.guests.join(', '), state(stage.finished ? 'done' : 'pending'),
+      index + 1, `${stage.startsBySeconds} s`, nameList(stage.guests), state(stage.finished ? 'done' : 'pending'),
     ]))),
     h('p', {}, `The guests need up to ${Math.round(neededSeconds)} s, and are killed after ${killAfterSeconds} s.`),
   ];

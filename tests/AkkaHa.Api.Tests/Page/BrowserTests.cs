@@ -16,7 +16,7 @@ namespace AkkaHa.Api.Tests.Page;
 /// page, at phone and desktop width, dark and light.
 /// </summary>
 [Trait("Tier", "System")]
-public sealed class BrowserTests
+public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>
 {
     private static readonly string[] _pages =
     [
@@ -33,7 +33,7 @@ public sealed class BrowserTests
         var crowd =
             Answers.Status.WithFindings([]) with { Nodes = [.. nodes], Resources = [.. guests], Incidents = [] };
         api.Answer = message => message is StatusRequest ? crowd : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
 
         await browser.Sees("5000 guests running on 100 nodes");
         await browser.Sees("1–50 of 5000");
@@ -47,7 +47,7 @@ public sealed class BrowserTests
     public async Task A_viewer_can_press_every_button_and_nothing_is_refused()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
         var refused = new ConcurrentBag<string>();
         browser.Page.Response += (_, response) =>
         {
@@ -57,21 +57,21 @@ public sealed class BrowserTests
 
         foreach (var name in _pages)
         {
-            await Show(browser.Page, name);
+            await browser.Show(name);
             foreach (var button in await browser.Page.Locator("main button").AllAsync())
                 await button.ClickAsync();
             Assert.Equal(0, await browser.Page.Locator("dialog, main form").CountAsync());
         }
 
         Assert.Empty(refused);
-        Assert.DoesNotContain(api.Asked.ToArray(), m => m is Submit);
+        Assert.DoesNotContain(api.Received<object>(), m => m is Submit);
     }
 
     [BrowserFact]
     public async Task The_page_closes_when_the_account_is_removed()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
         await browser.Open("Drills", "Reports");
 
         api.Write("users", "");
@@ -84,7 +84,7 @@ public sealed class BrowserTests
     public async Task Protection_shows_the_checklists_the_storages_and_the_last_fence_test()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
 
         await browser.Open("Protection", "bmc1 (ipmi)");
 
@@ -92,14 +92,14 @@ public sealed class BrowserTests
         await browser.Sees("Production checklist: 0 of 1");
         await browser.Sees("none is set");
         await browser.Sees("No answer from pve2");
-        Assert.DoesNotContain(api.Asked.ToArray(), m => m is FenceTestRequest);
+        Assert.DoesNotContain(api.Received<object>(), m => m is FenceTestRequest);
     }
 
     [BrowserFact]
     public async Task The_page_can_be_used_without_a_mouse()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
 
         await Press(browser.Page, "a[href='#/nodes']");
         await browser.Sees("needed for quorum");
@@ -107,8 +107,8 @@ public sealed class BrowserTests
         await browser.Page.Locator("dialog button.danger").WaitForAsync();
         await Press(browser.Page, "dialog button.danger");
 
-        await browser.Sees("Maintenance of pve1 started.");
-        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: SetMaintenance { Enable: true } });
+        await browser.IsTold("Maintenance of pve1 started.");
+        Assert.Contains(api.Received<object>(), m => m is Submit { Command: SetMaintenance { Enable: true } });
     }
 
     /// <summary>Tabs through the page until the wanted element has the focus, and activates it.</summary>
@@ -130,13 +130,13 @@ public sealed class BrowserTests
         api.Answer = message => message is Submit { Command: BeginDrill { IsForced: false } }
             ? new CommandRefused("pve1: No other node can take vm:100.")
             : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
         await browser.Open("Drills", "Failover times");
 
         await browser.Page.SelectOptionAsync("#run-kind", "power-off");
         await browser.Page.ClickAsync("#run");
         await browser.Page.ClickAsync("dialog button.danger");
-        await browser.Sees("No other node can take vm:100.");
+        await browser.IsTold("No other node can take");
 
         await browser.Page.CheckAsync("#run-force");
         await browser.Page.ClickAsync("#run");
@@ -144,7 +144,8 @@ public sealed class BrowserTests
         await browser.Page.FillAsync("#typed", "pve1");
         await browser.Page.ClickAsync("dialog button.danger");
         await browser.Sees("there is no drill 77");
-        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: BeginDrill { Kind: DrillKind.PowerOff, IsForced: true } });
+        Assert.Contains(
+            api.Submitted(), m => m is { Command: BeginDrill { Kind: DrillKind.PowerOff, IsForced: true } });
     }
 
     [BrowserFact]
@@ -167,7 +168,7 @@ public sealed class BrowserTests
             Event(900, EventKinds.PowerOrdered, "pve2", "pve2 is to be switched off: it smells"), Event(901, EventKinds.FenceConfirmed, "pve2", "pve2 is proven off"),
         ];
         api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
 
         await browser.Open("History", "1 guest recovered in 7.0 s");
 
@@ -180,13 +181,13 @@ public sealed class BrowserTests
     public async Task Every_page_fits_a_phone_and_a_desktop()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
         foreach (var (width, height) in new[] { (390, 844), (1440, 900) })
         {
             await browser.Page.SetViewportSizeAsync(width, height);
             foreach (var name in _pages)
             {
-                await Show(browser.Page, name);
+                await browser.Show(name);
                 Assert.True(await browser.Page.EvaluateAsync<int>("document.documentElement.scrollWidth") <= width, $"{name} is wider than {width} pixels");
                 foreach (var theme in new[] { ColorScheme.Dark, ColorScheme.Light })
                     await Photograph(browser.Page, $"{(name.Length == 0 ? "overview" : name.Split('/')[0])}-{width}-{theme}", theme);
@@ -216,16 +217,16 @@ public sealed class BrowserTests
             ActivityReply activity => activity with { Migrations = [new(ids[0], node, new("pve3"), percent)] },
             var other => other,
         };
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
 
         string[] texts = ["CPU 25 % of 8 cores", "RAM 75 % of 64 GiB", "fails over to pve2", "Not protected: 1 of", "pve3: 42 %"];
-        await Task.WhenAll(texts.Select(browser.Sees));
+        await Task.WhenAll(texts.Select(text => browser.Sees(text)));
         Assert.Equal(50, await browser.Page.Locator(".guests tbody tr").CountAsync());
         await browser.Page.FillAsync("#search", "unprotected");
         await browser.Sees("<b>no room</b>");
         Assert.Equal(1, await browser.Page.Locator(".guests tbody tr").CountAsync());
 
-        await Show(browser.Page, "guest/vm:100");
+        await browser.Show("guest/vm:100");
         percent = 90;
         await browser.Sees("Migrating to pve3: 90 %");
     }
@@ -242,9 +243,9 @@ public sealed class BrowserTests
             HistoryRequest => new EventsReply([.. Enumerable.Range(1, 900).Select(n => Answers.Event(n))]),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
         await browser.Page.SetViewportSizeAsync(390, 844);
-        await Show(browser.Page, "nodes");
+        await browser.Show("nodes");
         await browser.Sees("Shutdown policy: migrate.");
 
         foreach (var control in new[] { "#rolling-reboot", "#start-rolling", "dialog .danger" })
@@ -253,10 +254,10 @@ public sealed class BrowserTests
         await browser.Sees("running: waiting for pve1 to answer");
         await browser.Page.ClickAsync("#plan-rebalance");
         await browser.Page.ClickAsync("#rebalance");
-        await browser.Sees("Rebalancing requested.");
+        await browser.IsTold("Rebalancing requested.");
         await Photograph(browser.Page, "rolling-390", ColorScheme.Light);
         Assert.True(run!.Request.Reboots);
-        Assert.Contains(api.Asked.ToArray(), m => m is RebalanceRequest { Applies: true, By: "admin@127.0.0.1" });
+        Assert.Contains(api.Received<object>(), m => m is RebalanceRequest { Applies: true, By: "admin@127.0.0.1" });
 
         await browser.Open("History", "event 900");
         await browser.Page.ClickAsync("#next");
@@ -270,16 +271,17 @@ public sealed class BrowserTests
         await using var api = await ServedApi.StartWithNetwork();
         var status = Answers.Status.WithFindings([new(ProblemKinds.GuestPaused, "vm:100", "<b>it is paused</b>")]);
         api.Answer = message => message is StatusRequest ? status : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
 
-        await Show(browser.Page, "guest/vm:100");
+        await browser.Show("guest/vm:100");
         await browser.Sees("<b>it is paused</b>");
+        await browser.Click("summary >> text=Policies");
         await browser.Sees("If its storage fails");
         await browser.Page.ClickAsync("[id='mute-guest-paused-vm:100']");
-        await browser.Sees("guest-paused of vm:100 muted.");
+        await browser.IsTold("(vm:100) muted.");
 
         var mute = new MuteProblems("guest-paused", "vm:100", TimeSpan.FromDays(1));
-        Assert.Contains(api.Asked.ToArray(), message => mute.Equals((message as Submit)?.Command));
+        Assert.Contains(api.Received<object>(), message => mute.Equals((message as Submit)?.Command));
         Assert.Contains(
             """akkaha_problem{kind="guest-paused",severity="critical",subject="vm:100",muted="false"} 1""",
             await api.Http.GetStringAsync("/metrics"),
@@ -295,14 +297,14 @@ public sealed class BrowserTests
         api.Answer = message => message is FoundGuestsRequest
             ? new FoundGuestsReport([new(Answers.Node, [running, off])], [])
             : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
 
-        await Show(browser.Page, "add");
+        await browser.Show("add");
         await browser.Sees("shut off");
         await browser.Page.ClickAsync("#add-all");
-        await browser.Sees("db01 added as");
+        await browser.IsTold("Addition of 2 guests requested.");
 
-        var added = api.Asked.ToArray().OfType<Submit>().Select(submit => (AddResource)submit.Command).ToList();
+        var added = api.Submitted().Select(submit => (AddResource)submit.Command).ToList();
         Assert.Equal([RequestedState.Started, RequestedState.Stopped], added.Select(add => add.Requested));
         Assert.Distinct(added.Select(add => add.Definition.Id));
     }
@@ -311,41 +313,42 @@ public sealed class BrowserTests
     public async Task An_admin_sets_options_and_priorities_and_shuts_the_cluster_down()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        IEnumerable<Submit> Submitted() => api.Asked.ToArray().OfType<Submit>();
         var displacing = Answers.Verdict(ResourceId.Vm(100), Reasons.Fits) with { Displaced = [ResourceId.Vm(7)] };
         api.Answer = message => message switch
         {
             ShutdownQuery { DryRun: null } =>
-                new ShutdownStatus(default, Submitted().LastOrDefault()?.Command as BeginShutdown),
+                new ShutdownStatus(default, api.Submitted().LastOrDefault()?.Command as BeginShutdown),
             StatusRequest =>
                 Answers.Status with { Resources = [Answers.Status.Resources[0] with { Verdict = displacing }] },
             PlanRequest => new PlanReply(true, [new(displacing, "")]),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
         async Task Click(string control, string result)
         {
             await browser.Page.ClickAsync(control);
             await browser.Sees(result);
         }
 
-        await Show(browser.Page, "what-if");
+        await browser.Show("what-if");
         await browser.Sees("would be shut down: vm:7");
-        await Show(browser.Page, "protection");
+        await browser.Show("protection");
         await browser.Sees("<b>db01</b>");
-        await Click("#autoProtect", "Automatic protection turned on");
-        await Show(browser.Page, "edit/vm:100");
+        await browser.Click("#autoProtect");
+        await browser.IsTold("Automatic protection turned on");
+        await browser.Show("edit/vm:100");
         await browser.Page.FillAsync("#priority", "7");
         await browser.Page.CheckAsync("#force");
         await Click("#save", "where it shuts down vm:7");
-        await Show(browser.Page, "nodes");
+        await browser.Show("nodes");
         await Click("#plan-shutdown", "killed after 240 s");
         await Click("#begin-shutdown", "Shut all guests down?");
         await browser.Page.FillAsync("#typed", "shutdown");
         await Click("dialog .danger", "The shutdown began");
-        await Click("#cancel-shutdown", "Shutdown cancelled");
+        await browser.Click("#cancel-shutdown");
+        await browser.IsTold("Shutdown cancelled");
 
-        Assert.True(Submitted().ToList() is
+        Assert.True(api.Submitted() is
         [
         { Command: SetOptions { AutoProtect: true, AdmissionControl: null } },
         { Command: SetResource { Definition.Priority: 7 }, SkipsAdmission: true },
@@ -358,20 +361,20 @@ public sealed class BrowserTests
     public async Task An_admin_sees_a_recovery_time_with_its_screenshot_and_rehearses()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
 
-        await Show(browser.Page, "guest/vm:100");
+        await browser.Show("guest/vm:100");
         await browser.Sees("25.5 s, over its RTO of 8 s");
         await browser.Sees("the copy had no <vsock>");
         await browser.Page.Locator("img.console").EvaluateAsync("image => image.decode()");
         await browser.Page.ClickAsync("#rehearse-boot");
-        await browser.Sees("with boot started");
-        await Show(browser.Page, "rehearsals");
+        await browser.IsTold("with boot started");
+        await browser.Show("rehearsals");
         await browser.Sees("outdated");
-        await browser.Page.ClickAsync("#schedule-all");
-        await browser.Sees("Rehearsal scheduled");
+        await browser.Click("#change-all", "#schedule-all");
+        await browser.IsTold("Rehearsal scheduled");
 
-        Assert.True(api.Asked.ToArray().OfType<Submit>().Select(submit => submit.Command).ToList() is
+        Assert.True(api.Submitted().Select(submit => submit.Command).ToList() is
             [BeginRehearsal { Request: { Boots: true, Guest.Number: 100 } },
             ScheduleRehearsal { Schedule.Request.Guest: null }]);
         Assert.Contains(
@@ -382,13 +385,6 @@ public sealed class BrowserTests
 
     private static EventRecord Event(int second, string kind, string subject, string text) =>
         new(second, Answers.Fault.AddSeconds(second), Answers.Node, kind, subject, text, default);
-
-    /// <summary>Opens a page, and waits until it shows its data.</summary>
-    private static async Task Show(IPage page, string name)
-    {
-        await page.EvaluateAsync("name => { document.getElementById('content').setAttribute('aria-busy', 'true'); location.hash = '#/' + name; }", name);
-        await page.Locator("main[aria-busy=false]").WaitForAsync();
-    }
 
     private static async Task Photograph(IPage page, string name, ColorScheme theme)
     {

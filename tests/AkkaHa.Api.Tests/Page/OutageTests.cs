@@ -12,7 +12,7 @@ namespace AkkaHa.Api.Tests.Page;
 
 /// <summary>The overview when it is needed. AKKAHA_SCREENSHOTS names a directory for screenshots.</summary>
 [Trait("Tier", "System")]
-public sealed class OutageTests
+public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
 {
     private static readonly NodeName Pve3 = new("pve3");
 
@@ -28,7 +28,7 @@ public sealed class OutageTests
             HistoryRequest => new EventsReply([.. events]),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
         var page = browser.Page;
 
         await browser.Sees("0 of 20 guests running again");
@@ -37,8 +37,8 @@ public sealed class OutageTests
         Assert.True(await page.Locator("dialog .danger").IsDisabledAsync());
         await page.FillAsync("#typed", "pve3");
         await page.ClickAsync("dialog .danger");
-        await browser.Sees("pve3 confirmed as off");
-        Assert.Contains(api.Asked.ToArray(), m => m is ConfirmOff { Boot.Value: "b3", IsForced: false });
+        await browser.IsTold("pve3 confirmed as off");
+        Assert.Contains(api.Received<object>(), m => m is ConfirmOff { Boot.Value: "b3", IsForced: false });
 
         events =
         [
@@ -65,8 +65,8 @@ public sealed class OutageTests
         Assert.Equal("vm:148", await page.InnerTextAsync(".guests tbody td >> nth=1"));
         await page.ClickAsync("#power-pve3");
         await page.ClickAsync("dialog .danger");
-        await browser.Sees("Power-on of pve3 requested");
-        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: SwitchPower { On: true } });
+        await browser.IsTold("Power-on of pve3 requested");
+        Assert.Contains(api.Received<object>(), m => m is Submit { Command: SwitchPower { On: true } });
     }
 
     [BrowserFact]
@@ -84,7 +84,8 @@ public sealed class OutageTests
         await using var peer = await api.Serve(new(IPAddress.Parse("127.0.0.2"), port), "pve2.p12");
         using var accepted = X509CertificateLoader.LoadPkcs12FromFile(api.File("pve1.p12"), null);
         var key = Convert.ToBase64String(SHA256.HashData(accepted.PublicKey.ExportSubjectPublicKeyInfo()));
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret", key);
+        await using var wary = new Chromium { AcceptedKey = key };
+        await using var browser = await wary.SignIn(api.Address, "viewer");
         await browser.Sees("Protected");
 
         await api.StopNetwork();
@@ -112,7 +113,7 @@ public sealed class OutageTests
             FoundGuestsRequest => new FoundGuestsReport([new(Pve3, [unmanaged])], []),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "admin");
 
         await browser.Sees("1 unmanaged guest will not fail over: <b>db01</b>");
 
@@ -133,7 +134,7 @@ public sealed class OutageTests
             Submit { Command: SetRequested { Id.Number: 151 } } => new CommandRefused("it is busy"),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "operator", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "operator");
         var page = browser.Page;
 
         await page.SelectOptionAsync("#select-sort", "name");
@@ -144,9 +145,9 @@ public sealed class OutageTests
         foreach (var control in new[] { "#choose-all", "#stop-chosen", "dialog .danger" })
             await page.ClickAsync(control);
 
-        await browser.Sees("Shutdown of 9 guests requested. Refused for vm:151: it is busy");
+        await browser.IsTold("Shutdown of 9 of 10 guests requested.app52: Refused: it is busy");
         await browser.Sees("1 guest selected");
-        var stopped = api.Asked.ToArray().OfType<Submit>().Select(submit => ((SetRequested)submit.Command).Id.Number);
+        var stopped = api.Submitted().Select(submit => ((SetRequested)submit.Command).Id.Number);
         Assert.Equal(Enumerable.Range(150, 10), stopped.Order());
     }
 
@@ -157,7 +158,7 @@ public sealed class OutageTests
         EventRecord[] events =
             [Event(1, EventKinds.NodeLost, "pve1"), Event(30, EventKinds.Drill, "pve1"), Event(60, EventKinds.NodeLost, "pve1")];
         api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
 
         await browser.Open("History", "Drill on pve1");
 
@@ -175,7 +176,7 @@ public sealed class OutageTests
             PlanRequest => new PlanReply(true, [new(Answers.Verdict(id, Reasons.NoFencing), "no fence device")]),
             _ => Answers.To(message),
         };
-        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
         await browser.Sees("✓ Protected");
 
         status = Cluster(Down("lost", "under way", NodeFacts.None), _ => ("started", Answers.Node));
