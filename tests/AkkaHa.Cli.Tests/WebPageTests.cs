@@ -37,16 +37,19 @@ public sealed class WebPageTests : IDisposable
         await browser.Open("What if", "Nothing is changed");
         await page.Locator(".card.failed").WaitForAsync();
         await Drills(browser);
+        await PowersOnAHostThatFailedInMaintenance(browser, lab);
 
         await browser.Open("Overview", "guests running on");
         using (var daemon = Process.GetProcessById(lab.DaemonPid("pve1")))
             daemon.Kill();
         await browser.Sees("This node is unreachable");
         await page.Locator("#node-pve1 >> text=offline").WaitForAsync();
-        await page.Locator(".guests .good").Nth(2).WaitForAsync();
+        await page.Locator(".guests .good").Nth(3).WaitForAsync();
+        await browser.Sees("#incident-pve1", "running again");
 
         await browser.Open("History", "pve1 failed");
-        await page.Locator(".failover >> text=guests started").WaitForAsync();
+        await browser.Sees(".failover", "Still open: pve1 has not returned");
+        await browser.Sees(".failover", "guests started");
         await browser.Open("Drills", "crm of");
         await browser.Open("Nodes", "Votes: 2 of 3");
     }
@@ -85,6 +88,28 @@ public sealed class WebPageTests : IDisposable
         await browser.Sees("started on");
     }
 
+    private static async Task PowersOnAHostThatFailedInMaintenance(Browser browser, RunningLab lab)
+    {
+        await browser.Show("nodes");
+        await browser.Click("#maintenance-pve3", "dialog .danger");
+        await browser.Sees("#maintenance-pve3", "End maintenance");
+        await lab.Until(
+            "pve1",
+            status => status["resources"]!.AsArray().All(
+                guest => (string?)guest!["actual"] == "started" && (string?)guest["node"] != "pve3"),
+            "an empty pve3");
+        await browser.Show("");
+        using (var daemon = Process.GetProcessById(lab.DaemonPid("pve3")))
+            daemon.Kill();
+
+        await browser.Click("#power-pve3", "dialog .danger");
+
+        await browser.Misses("#incident-pve3");
+        await browser.Open("Nodes", "Votes: 3 of 3");
+        await browser.Click("#maintenance-pve3");
+        await browser.Sees("#maintenance-pve3", "Start maintenance");
+    }
+
     private static async Task Relocate(IPage page, string target)
     {
         var there = page.Locator("main p:has(.state)", new() { HasText = $"started on {target}" });
@@ -119,6 +144,8 @@ public sealed class WebPageTests : IDisposable
     {
         var page = browser.Page;
         await browser.Open("Drills", "No drills have been run");
+        await browser.Click("#add-canary");
+        await browser.IsTold("The canary vm:900 runs.");
         await page.SelectOptionAsync("#run-kind", "crm");
         await page.ClickAsync("#run");
         await page.ClickAsync("dialog button.danger");

@@ -73,7 +73,12 @@ internal sealed class Browser : IAsyncDisposable
     {
         Page = page;
         page.SetDefaultTimeout(Patience);
-        page.PageError += (_, error) => _errors.Enqueue(error);
+        page.PageError += (sender, error) =>
+        {
+            _errors.Enqueue(error);
+            // Ends every wait at once.
+            _ = page.CloseAsync();
+        };
     }
 
     public static string? Path { get; } = ToolPath.Find("chromium");

@@ -113,11 +113,11 @@ export function showNew(root, data, make) {
 }
 
 // Shows a long list one page at a time: slice() takes the whole list, and controls() describes the last slice.
-export function pager(size, onChange) {
+export function pager(size, onChange, name = '') {
   let [page, total] = [0, 0];
   const go = to => { page = to; onChange(); };
   const step = (id, label, by, disabled) =>
-    h('button', { type: 'button', class: 'repeats', id, disabled, onclick: () => go(page + by) }, label);
+    h('button', { type: 'button', class: 'repeats', id: id + name, disabled, onclick: () => go(page + by) }, label);
   return {
     go,
     isFirst: () => page === 0,
@@ -132,6 +132,8 @@ export function pager(size, onChange) {
 }
 
 export const time = at => new Date(at).toLocaleString(undefined, { dateStyle: 'short', timeStyle: 'medium' });
+
+export const seconds = value => value === null || value === undefined ? '–' : `${value.toFixed(1)} s`;
 
 const signs = { good: '✓', busy: '…', off: '○', warn: '!', bad: '✕', old: '?' };
 const looks = {

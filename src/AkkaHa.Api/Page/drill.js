@@ -1,8 +1,8 @@
 // One drill: its timeline, and each guest's downtime.
 
 import { get } from './api.js';
-import { h, row, show, showNew, table, time } from './dom.js';
-import { result, seconds, stop } from './drills.js';
+import { h, row, seconds, show, showNew, table, time } from './dom.js';
+import { result, stop } from './drills.js';
 import { named, nameOf } from './names.js';
 import { explained } from './refusals.js';
 import { downloads } from './reports.js';

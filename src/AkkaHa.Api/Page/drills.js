@@ -3,7 +3,7 @@
 import { cached } from './api.js';
 import { canarySection, hasCanary, startCanary } from './canary.js';
 import { chart } from './chart.js';
-import { field, h, row, select, setOptions, showNew, state, table, time, warning } from './dom.js';
+import { field, h, row, seconds, select, setOptions, showNew, state, table, time, warning } from './dom.js';
 import { editingForm } from './editing.js';
 import { named } from './names.js';
 import { button, form, may, order, sure } from './orders.js';
@@ -18,7 +18,6 @@ const needGuests = [...emptied, 'migrate'];
 const results = { PASS: 'passed', FAIL: 'failed', OPEN: 'running' };
 
 export const result = report => state(results[report.result] ?? report.result);
-export const seconds = value => value === null || value === undefined ? '–' : `${value.toFixed(1)} s`;
 export const stop = () => button('stop-drill', 'Stop', 'operator', () => order('Stopping the drill', 'POST', '/v1/drills/stop', { why: 'an operator stopped it on the web page' }), 'danger');
 
 export function build(root) {

@@ -1,12 +1,13 @@
 // One guest: where it runs and why, and what can be done with it.
 
 import { cached, get } from './api.js';
-import { definitions, field, h, row, select, showNew, state, table, time } from './dom.js';
+import { definitions, field, h, row, select, showNew, state, table, time, warning } from './dom.js';
 import { nameList, named, titleOf } from './names.js';
 import { forceBox } from './options.js';
 import { button, forcible, may, order, sure } from './orders.js';
 import { failover, gaps, migration, steady } from './indicators.js';
-import { failoversIn } from './failovers.js';
+import { isGap } from './history.js';
+import { lastOutage } from './outages.js';
 import { problemList } from './problems.js';
 import { ofGuest } from './rehearsals.js';
 import { describeSettings } from './settings.js';
@@ -20,8 +21,8 @@ export function build(root, id) {
   root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, rehearsal, about, why, past);
   const [getActivity, getExplained] = [cached('/v1/activity', 0), cached(`/v1/resources/${id}/explain`, 10000)];
   const getResource = cached(`/v1/resources/${id}`, 10000);
-  const getEvents = cached(`/v1/history?subject=${encodeURIComponent(id)}&limit=20`, 5000);
-  const getHistory = cached('/v1/history?limit=1000', 10000);
+  const getEvents = cached(`/v1/history?gaps=true&subject=${encodeURIComponent(id)}&limit=20`, 5000);
+  const getOutages = cached('/v1/outages', 10000);
 
   return ({ status }) => {
     showHead(status);
@@ -57,15 +58,18 @@ export function build(root, id) {
   }
 
   async function showAbout(status) {
-    const [resource, history] = await Promise.all([getResource(status), getHistory(status)]);
-    const last = lastFailover(id, history ?? []);
-    showNew(about, [resource?.guest, last?.textContent], ([guest]) => [last, guest && settings(guest)]);
+    const [resource, outages] = await Promise.all([getResource(status), getOutages(status)]);
+    showNew(about, [resource?.guest, lastOutage(id, outages ?? [])],
+      ([guest, last]) => [last && h('p', {}, last), guest && settings(guest)]);
   }
 
   async function showPast(status) {
     const item = e => h('li', {}, h('time', { datetime: e.at }, time(e.at)), ' ', named(e.text), e.by && ` (${e.by})`);
-    showNew(past, await getEvents(status), events => events && [h('h2', {}, 'History'),
-      events.length === 0 ? h('p', {}, 'No events.') : h('ul', { class: 'events' }, events.toReversed().map(item))]);
+    const all = await getEvents(status);
+    const events = all?.filter(e => !isGap(e)).reverse() ?? [];
+    const missing = all?.filter(isGap).map(gap => gap.text) ?? [`The events are missing: ${getEvents.error}`];
+    showNew(past, [events, missing], () => [h('h2', {}, 'History'), missing.map(warning),
+      events.length === 0 ? all && h('p', {}, 'No events.') : h('ul', { class: 'events' }, events.map(item))]);
   }
 }
 
@@ -126,11 +130,6 @@ async function remove(id) {
   const offers = { '--purge': ['Remove with its references', () => remove(id)] };
   const path = `/v1/resources/${id}?purge=${purge}`;
   if (await order(`${titleOf(id)} removed`, 'DELETE', path, {}, offers)) location.hash = '#/';
-}
-
-function lastFailover(id, history) {
-  const failover = failoversIn(history).findLast(each => each.recovered.some(start => start.subject === id));
-  return failover && h('p', {}, `Last failover: ${time(failover.began)}, from ${failover.node}: ${failover.lost.text}`);
 }
 
 function settings(guest) {

@@ -1,54 +1,57 @@
-// What happened, newest first, and how long each step of a failover took.
+// What happened, newest first: the outages, and all events.
 
-import { get } from './api.js';
-import { count, h, pager, row, show, table, time } from './dom.js';
-import { failoversIn, isDrill, timeline } from './failovers.js';
+import { cached } from './api.js';
+import { h, pager, row, showNew, table, time, warning } from './dom.js';
 import { named } from './names.js';
+import { outageCard } from './outages.js';
 
-const mostEvents = 10000;
+const [someEvents, mostEvents] = [1000, 10000];
+const loader = limit => cached(`/v1/history?gaps=true&limit=${limit}`, 0);
+
+// Such an entry says which node's events may be missing.
+export const isGap = event => event.kind === 'history-gap';
 
 export function build(root) {
-  const failovers = h('section', {});
-  const list = h('section', {});
-  root.append(h('h1', {}, 'History'), failovers, h('h2', {}, 'All events'), list);
-  const pages = pager(20, render);
-  let [events, limit] = [null, 1000];
+  const [outages, list] = [h('section', { id: 'outages' }), h('section', { id: 'events' })];
+  root.append(h('h1', {}, 'History'), outages, h('h2', {}, 'All events'), list);
+  const [outagePages, eventPages] = [pager(3, showOutages, 'outages'), pager(20, showEvents)];
+  const getOutages = cached('/v1/outages', 10000);
+  let [limit, getEvents] = [someEvents, loader(someEvents)];
+  let status, events, gaps;
 
-  // New events would shift the page that is being read.
-  return () => pages.isFirst() && load();
+  return news => {
+    ({ status } = news);
+    // New events would shift the page that is being read.
+    return Promise.all([showOutages(), eventPages.isFirst() && loadEvents()]);
+  };
 
-  async function load() {
-    const loaded = await get(`/v1/history?limit=${limit}`).catch(() => null);
-    if (!loaded || (loaded.length === events?.length && loaded.at(-1)?.at === events[0]?.at)) return;
-    const drills = await get('/v1/drills').catch(() => []);
-    show(failovers, failoversIn(loaded).reverse().slice(0, 5).map(failover => drawn(failover, isDrill(failover, drills, loaded))));
-    events = loaded.reverse();
-    render();
+  async function showOutages() {
+    const all = await getOutages(status);
+    showNew(outages, all ? [outagePages.slice(all), all.length] : [], ([some]) => some
+      ? [some.map(outageCard), outagePages.controls()] : warning(`The outages are missing: ${getOutages.error}`));
   }
 
-  function render() {
+  async function loadEvents() {
+    const all = await getEvents(status);
+    [events, gaps] = [all?.filter(e => !isGap(e)).reverse(), all?.filter(isGap).map(gap => gap.text)];
+    showEvents();
+  }
+
+  function loadOlder() {
+    limit += someEvents;
+    getEvents = loader(limit);
+    loadEvents();
+  }
+
+  function showEvents() {
+    if (!events) return showNew(list, getEvents.error, error => warning(`The events are missing: ${error}`));
     const columns = ['Time', 'Event', 'User'];
-    const rows = pages.slice(events)
-      .map(e => row(columns, [h('time', { datetime: e.at }, time(e.at)), named(e.text), e.by]));
-    const older = h('button', { type: 'button', onclick: () => { limit += 1000; load(); } }, 'Load older events');
-    show(list, rows.length === 0 ? h('p', {}, 'No events yet.') : table('Events', columns, rows, 'lines'), pages.controls(),
-      events.length === limit && limit < mostEvents && older);
+    const line = e => row(columns, [h('time', { datetime: e.at }, time(e.at)), named(e.text), e.by]);
+    const hasOlder = events.length >= limit && limit < mostEvents;
+    showNew(list, [eventPages.slice(events), events.length, gaps], ([some]) => [
+      gaps.map(warning),
+      some.length === 0 ? h('p', {}, 'No events yet.') : table('Events', columns, some.map(line), 'lines'),
+      eventPages.controls(), hasOlder && h('button', { type: 'button', onclick: loadOlder }, 'Load older events'),
+    ]);
   }
-}
-
-function drawn(failover, wasDrill) {
-  const { node, isOrdered, began } = failover;
-  const [steps, guests] = [timeline(failover), failover.proven && failover.recovered.length];
-  const end = steps.at(-1)[1];
-  const whole = Math.max(end - began, 1);
-  const what = wasDrill ? `Drill on ${node}` : `${node} ${isOrdered ? 'was powered off' : 'failed'}`;
-  const outcome = guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far';
-  let last = began;
-  return h('figure', { class: 'failover' },
-    h('figcaption', {}, `${what} ${time(began)}: ${outcome} ${((end - began) / 1000).toFixed(1)} s`),
-    steps.map(([name, at]) => {
-      const bar = h('div', { class: 'step' }, h('span', { class: 'bar', left: `${60 * (last - began) / whole}%`, width: `${Math.max(60 * (at - last) / whole, 0.5)}%` }), h('span', {}, `${name} +${((at - last) / 1000).toFixed(1)} s`));
-      last = at;
-      return bar;
-    }));
 }

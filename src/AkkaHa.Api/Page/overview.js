@@ -3,7 +3,7 @@
 import { cached } from './api.js';
 import { condition, count, h, showNew } from './dom.js';
 import * as guests from './guests.js';
-import { hostsDown, incident, incidentsOf } from './incident.js';
+import { incident, incidentsIn, waitingIn } from './incident.js';
 import { runningByNode, runs, unmanagedGuests, usage, verdict } from './indicators.js';
 import { named } from './names.js';
 import { may } from './orders.js';
@@ -17,14 +17,11 @@ export function build(root) {
   root.append(head, others, nodes);
   const showGuests = guests.build(root);
   const getActivity = cached('/v1/activity', 0);
-  const getHistory = cached('/v1/history?limit=1000', 10000);
   const getUnmanaged = unmanagedGuests();
   let status, problems, incidents, activity;
 
   return async function update(news) {
-    const hosts = hostsDown(news.status, news.status.findings);
-    incidents = hosts.length > 0 ? incidentsOf(hosts, news.status, await getHistory(news.status)) : [];
-    [status, problems] = [news.status, news.status.findings];
+    [status, problems, incidents] = [news.status, news.status.findings, incidentsIn(news.status)];
     render();
     activity = await getActivity(status);
     render();
@@ -34,7 +31,7 @@ export function build(root) {
     const [running, unmanaged] = [runningByNode(status), getUnmanaged(status, render) ?? []];
     const total = status.resources.filter(runs).length;
     // While guests come back, a forecast says nothing about them.
-    const summary = incidents.every(each => each.back === each.guests) && verdict(status);
+    const summary = incidents.every(each => waitingIn(each).length === 0) && verdict(status);
     showNew(head, [problems, total, status.nodes, status.waitsFor, summary?.textContent, incidents],
       () => [incidents.length > 0 ? outage(incidents, problems) : headline(status, problems, total), summary]);
     showNew(others, unmanaged.map(guest => guest.name), names => names.length > 0 && unmanagedLine(names));
@@ -64,7 +61,10 @@ function headline(status, problems, running) {
 
 // The incidents stand for the problems that a failover always brings.
 function outage(incidents, problems) {
-  const isApart = p => needsAttention(p) && p.severity === 'critical' && !['node-down', 'guest-down'].includes(p.kind);
+  const waiting = new Set(incidents.flatMap(waitingIn).map(guest => guest.id));
+  const isOfHost = p => incidents.some(({ node }) => [p.subject, p.node].includes(node.name));
+  const isTold = p => ['node-down', 'guest-down'].includes(p.kind) && (waiting.has(p.subject) || isOfHost(p));
+  const isApart = p => needsAttention(p) && p.severity === 'critical' && !isTold(p);
   const apart = problems.filter(isApart).slice(0, mostProblems);
   const more = problems.filter(p => !apart.includes(p));
   return [incidents.map(incident), apart.length > 0 && problemList(apart), folded(`Details: ${count(more.length, 'problem')}`, more)];

@@ -149,35 +149,6 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>
     }
 
     [BrowserFact]
-    public async Task The_history_charts_failovers_and_omits_power_ons()
-    {
-        await using var api = await ServedApi.StartWithNetwork();
-        EventRecord[] events =
-        [
-            Event(1, EventKinds.ResourceStarted, "vm:101", "vm:101 runs on pve2"), Event(2, EventKinds.ResourceStarted, "vm:102", "vm:102 runs on pve1"), Event(3, EventKinds.ResourceStarted, "vm:103", "vm:103 runs on pve1"),
-            Event(4, EventKinds.ResourceReleased, "vm:103", "vm:103 runs on pve1 no more (stopped)"),
-            Event(10, EventKinds.NodeUnreachable, "pve1", "pve1 is not heard"), Event(13, EventKinds.NodeLost, "pve1", "pve1 is lost"), Event(15, EventKinds.FenceConfirmed, "pve1", "pve1 is proven off"),
-            Event(15, EventKinds.ResourcePlaced, "vm:100", "vm:100 is placed on pve2"), Event(17, EventKinds.ResourceStarted, "vm:100", "vm:100 runs on pve2"),
-            // None of these was recovered from pve1: one ran elsewhere, one needs an operator to find room, one was
-            // off, and one is moving.
-            Event(18, EventKinds.ResourceReleased, "vm:101", "vm:101 runs on pve2 no more (crashed)"), Event(19, EventKinds.ResourcePlaced, "vm:101", "vm:101 is placed on pve2: it is free"), Event(20, EventKinds.ResourceStarted, "vm:101", "vm:101 runs on pve2"),
-            Event(21, EventKinds.ResourcePlaced, "vm:102", "vm:102 is placed on pve2: it is free"), Event(22, EventKinds.ResourceError, "vm:102", "vm:102: no disk"), Event(60, EventKinds.OperatorCommand, "vm:102", "vm:102 shall be tried again"), Event(61, EventKinds.ResourceStarted, "vm:102", "vm:102 runs on pve2"),
-            Event(62, EventKinds.OperatorCommand, "vm:103", "vm:103 shall be started"), Event(63, EventKinds.ResourcePlaced, "vm:103", "vm:103 is placed on pve2: it is free"), Event(64, EventKinds.ResourceStarted, "vm:103", "vm:103 runs on pve2"),
-            Event(187, EventKinds.OperatorCommand, "vm:100", "vm:100 shall move to pve3"), Event(188, EventKinds.ResourceStarted, "vm:100", "vm:100 runs on pve3"),
-            Event(500, EventKinds.PowerOrdered, "pve1", "pve1 is to be switched on: it is mended"),
-            Event(900, EventKinds.PowerOrdered, "pve2", "pve2 is to be switched off: it smells"), Event(901, EventKinds.FenceConfirmed, "pve2", "pve2 is proven off"),
-        ];
-        api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
-        await using var browser = await chromium.SignIn(api.Address, "viewer");
-
-        await browser.Open("History", "1 guest recovered in 7.0 s");
-
-        Assert.Equal(2, await browser.Page.Locator(".failover").CountAsync());
-        Assert.StartsWith("pve2 was powered off", await browser.Page.Locator(".failover figcaption").First.InnerTextAsync(), StringComparison.Ordinal);
-        Assert.Equal(["detected +3.0 s", "fenced +2.0 s", "guests started +2.0 s"], await browser.Page.Locator(".failover >> nth=1 >> .step").AllInnerTextsAsync());
-    }
-
-    [BrowserFact]
     public async Task Every_page_fits_a_phone_and_a_desktop()
     {
         await using var api = await ServedApi.StartWithNetwork();
@@ -382,9 +353,6 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>
             await api.Http.GetStringAsync("/metrics"),
             StringComparison.Ordinal);
     }
-
-    private static EventRecord Event(int second, string kind, string subject, string text) =>
-        new(second, Answers.Fault.AddSeconds(second), Answers.Node, kind, subject, text, default);
 
     private static async Task Photograph(IPage page, string name, ColorScheme theme)
     {

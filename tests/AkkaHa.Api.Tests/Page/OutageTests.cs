@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
@@ -21,13 +23,9 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
     {
         await using var api = await ServedApi.StartWithNetwork();
         var status = Cluster(Down("lost", "bmc-pve3 does not answer", NodeFacts.NeedsConfirmation), _ => ("fence", Pve3));
-        List<EventRecord> events = [Event(0, EventKinds.NodeLost, "pve3")];
-        api.Answer = message => message switch
-        {
-            StatusRequest => status,
-            HistoryRequest => new EventsReply([.. events]),
-            _ => Answers.To(message),
-        };
+        var outage = Lost(Pve3, [.. Enumerable.Range(140, 20)]);
+        status = status with { Outages = [outage] };
+        api.Answer = message => message is StatusRequest ? status : Answers.To(message);
         await using var browser = await chromium.SignIn(api.Address, "admin");
         var page = browser.Page;
 
@@ -40,26 +38,20 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
         await browser.IsTold("pve3 confirmed as off");
         Assert.Contains(api.Received<object>(), m => m is ConfirmOff { Boot.Value: "b3", IsForced: false });
 
-        events =
-        [
-            .. events, Event(1, EventKinds.FenceConfirmed, "pve3"),
-            .. Enumerable.Range(140, 12).Select(n => Event(2, EventKinds.ResourcePlaced, $"vm:{n}")),
-        ];
         status = Cluster(
             Down("offline", "proven off by bmc-pve3", NodeFacts.IsFenced),
             n => n < 148 ? ("started", Answers.Node) : n < 152 ? ("starting", Answers.Node) : ("recovery", null)) with
         {
-            CommittedIndex = 99,
+            Outages = [Recovered(Proven(outage), [.. Enumerable.Range(140, 8)])],
         };
         await browser.Sees("8 of 20 guests running again");
-        await page.Locator("#notice").WaitForAsync(new() { State = Microsoft.Playwright.WaitForSelectorState.Hidden });
         foreach (var (width, height) in new[] { (390, 844), (1280, 800) })
         {
             await page.SetViewportSizeAsync(width, height);
-            if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOTS") is { } directory)
-                await page.ScreenshotAsync(new() { Path = Path.Combine(directory, $"failover-{width}.png") });
-            var first = (await page.Locator(".guests tbody tr").First.BoundingBoxAsync())!;
-            Assert.InRange(first.Y + first.Height, 0, height);
+            // On a loaded machine, the warning about a late poll may push the list down for a moment.
+            await page.WaitForFunctionAsync(
+                "() => document.querySelector('tbody tr').getBoundingClientRect().bottom + scrollY <= innerHeight");
+            await Photograph(browser, $"failover-{width}");
         }
 
         Assert.Equal("vm:148", await page.InnerTextAsync(".guests tbody td >> nth=1"));
@@ -152,17 +144,72 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
     }
 
     [BrowserFact]
-    public async Task The_history_tells_a_drill_from_a_later_failure()
+    public async Task A_guest_that_waits_for_its_host_is_not_counted_for_a_host_that_fails_later()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        EventRecord[] events =
-            [Event(1, EventKinds.NodeLost, "pve1"), Event(30, EventKinds.Drill, "pve1"), Event(60, EventKinds.NodeLost, "pve1")];
-        api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
+        var pve2 = new NodeName("pve2");
+        var down = Down("offline", "proven off by bmc", NodeFacts.IsFenced);
+        var status = Cluster(down, n => n == 140 ? ("recovery", null) : ("started", Answers.Node)) with
+        {
+            Nodes = [Up(1), down with { Name = pve2 }, down],
+            Outages = [Recovered(Proven(Lost(Pve3, 140, 141)), 141), Recovered(Proven(Lost(pve2, 120)), 120)],
+        };
+        api.Answer = message => message is StatusRequest ? status : Answers.To(message);
         await using var browser = await chromium.SignIn(api.Address, "viewer");
 
-        await browser.Open("History", "Drill on pve1");
+        await browser.Sees("#incident-pve3", "1 of 2 guests running againStill down: guest140");
+        await browser.Sees("#incident-pve2", "1 of 1 guest running again");
+    }
 
-        Assert.StartsWith("pve1 failed", await browser.Page.InnerTextAsync(".failover figcaption"), StringComparison.Ordinal);
+    [BrowserFact]
+    public async Task The_incident_of_a_host_in_maintenance_goes_on_to_Power_on()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var status = Cluster(Down("maintenance", "", NodeFacts.None), _ => ("started", Answers.Node));
+        api.Answer = message => message is StatusRequest ? status : Answers.To(message);
+        await using var browser = await chromium.SignIn(api.Address, "admin");
+        await browser.Sees(".incident [aria-current]", "Detect the failure");
+
+        status = Cluster(Down("maintenance", "proven off by bmc", NodeFacts.IsFenced), _ => ("started", Answers.Node));
+
+        await browser.Sees("#power-pve3", "Power on");
+        Assert.Equal(3, await browser.Page.Locator(".incident li .good").CountAsync());
+    }
+
+    [BrowserFact]
+    public async Task The_history_and_a_guest_show_the_record_of_an_outage_and_what_is_missing()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var drill = Recovered(Proven(Lost(new("pve2"), 120)), 120) with { Id = 1, Drill = 9, BackAt = Answers.Fault };
+        var missing = Answers.Event(1) with { Kind = "history-gap", Text = "pve3 did not answer" };
+        api.Answer = message => message switch
+        {
+            StatusRequest => Healthy,
+            OutageQuery => new OutageReply([drill, Recovered(Proven(Lost(Pve3, 140, 141)), 141)]),
+            HistoryRequest => new EventsReply([missing, .. Enumerable.Range(2, 30).Select(n => Answers.Event(n))]),
+            _ => Answers.To(message),
+        };
+        await using var browser = await chromium.SignIn(api.Address, "viewer");
+
+        await browser.Show("history");
+        await browser.Click("#outage-50 summary");
+
+        await browser.Sees("#outage-50", "pve3 failed; 1 of 2 guests run again after 7 s");
+        await browser.Sees("#outage-50", "Proven off by its fence device bmc.Still open:");
+        await browser.Sees("#outage-50 tr", "guest141runs on pve1 after 7.0 s");
+        await browser.Sees("#outage-1", "Drill: pve2 failed");
+        await browser.Sees("#events .banner", "pve3 did not answer");
+        Assert.Equal(
+            ["detected +3.0 s", "proven off +2.0 s", "guests started +2.0 s"],
+            await browser.Page.Locator("#outage-50 .step").AllInnerTextsAsync());
+        foreach (var width in new[] { 390, 1280 })
+        {
+            await browser.Page.SetViewportSizeAsync(width, 900);
+            await Photograph(browser, $"outages-{width}");
+        }
+
+        await browser.Show("guest/vm:140");
+        await browser.Sees("with pve3; still down");
     }
 
     [BrowserFact]
@@ -213,6 +260,28 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
         return healthy with { Nodes = [Up(1), Up(2), third], Resources = [.. guests], Incidents = [] };
     }
 
-    private static EventRecord Event(int second, string kind, string subject) =>
-        new(second, Answers.Fault.AddSeconds(second), Answers.Node, kind, subject, $"{kind} {subject}", default);
+    private static Outage Lost(NodeName node, params int[] guests) => new(50, OutageCause.Lost, node, Answers.Fault)
+    {
+        DetectedAt = Answers.Fault.AddSeconds(3),
+        Reason = "it has left the cluster",
+        Guests = guests.ToImmutableSortedDictionary(ResourceId.Vm, n => new OutageGuest(ResourceId.Vm(n), $"guest{n}")),
+    };
+
+    private static Outage Proven(Outage outage) =>
+        outage with { Proof = new(ProofKind.Device, "bmc", Answers.Fault.AddSeconds(5)) };
+
+    private static Outage Recovered(Outage outage, params int[] numbers)
+    {
+        var runsAt = Answers.Fault.AddSeconds(7);
+        var recovered = numbers.Select(ResourceId.Vm).ToDictionary(
+            id => id,
+            id => outage.Guests[id] with { State = GuestOutcome.Recovered, To = Answers.Node, RunsAt = runsAt });
+        return outage with { Guests = outage.Guests.SetItems(recovered) };
+    }
+
+    private static async Task Photograph(Browser browser, string name)
+    {
+        if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOTS") is { } directory)
+            await browser.Page.ScreenshotAsync(new() { Path = Path.Combine(directory, $"{name}.png") });
+    }
 }
