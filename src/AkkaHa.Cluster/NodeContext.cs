@@ -179,7 +179,7 @@ internal sealed record NodeContext
     public Func<Task<ChecklistReply>>? Checklist { get; init; }
 
     /// <summary>Sends alerts for events that need attention; null if none are sent.</summary>
-    public IAlert? Alert { get; init; }
+    public IAlertQueue? Alert { get; init; }
 
     /// <summary>This node's early warnings for operators; null if none are collected.</summary>
     public Concerns? Concerns { get; init; }

@@ -5,6 +5,7 @@ using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Credentials;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Downing;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Gateway;
 using AkkaHa.Cluster.Leases;
@@ -35,6 +36,9 @@ internal sealed class NodeProps(NodeContext context)
     private readonly Func<Agreement> _agreement = () => context.Agreement;
 
     private StatusReport Status => new(_node, _settings, _fencing, context.Hypervisor, context.Concerns);
+
+    public Props Events() =>
+        Props.Create(() => new EventLog(context.Self, context.Events, context.Alert, _node, context.Concerns));
 
     public Props Membership(IActorRef events) => Props.Create(() => new MembershipObserver(_node, events));
 

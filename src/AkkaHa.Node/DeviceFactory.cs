@@ -210,10 +210,6 @@ internal sealed class DeviceFactory(
     public GuestChecker GuestChecker(NodeSettings settings, IGuestControl? control) =>
         new(control, settings.HealthCommands.ToDictionary(c => c.Key, c => (IReadOnlyList<string>)c.Value), tools, time);
 
-    /// <summary>Sends alerts over all configured channels; null if there are none.</summary>
-    public IAlert? Alert(NodeSettings settings) =>
-        AlertChannels(settings) is { Count: > 0 } channels ? new AlertChannels(channels.Values) : null;
-
     /// <summary>The configured channels, by the name of their setting.</summary>
     internal Dictionary<string, IAlert> AlertChannels(NodeSettings settings)
     {

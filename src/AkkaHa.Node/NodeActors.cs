@@ -8,6 +8,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Gateway;
 using AkkaHa.Cluster.Lrm;
+using AkkaHa.Cluster.Membership;
 
 namespace AkkaHa.Node;
 
@@ -27,8 +28,9 @@ internal static class NodeActors
     public static void Start(ActorSystem system, NodeContext node)
     {
         var props = new NodeProps(node);
-        var events = system.ActorOf(Props.Create(() => new EventLog(node.Self, node.Events, node.Alert)), ActorNames.Events);
+        var events = system.ActorOf(props.Events(), ActorNames.Events);
         var membership = system.ActorOf(props.Membership(events), ActorNames.Membership);
+        membership.Tell(WatchMembership.Instance, events);
         system.ActorOf(Props.Create(() => new ResolverProxy()), ActorNames.Resolver);
         var grants = system.ActorOf(props.Grants(), ActorNames.Grants);
         var replica = system.ActorOf(Restarting(props.Replica(grants), "replica"), ActorNames.Replica);

@@ -69,6 +69,7 @@ public sealed class ClientInterfaceTests
             await client.SetArmedAsync(new Arming(false, "new switch")),
             await client.TestFencingAsync(new FenceTestOrder("pve1")),
             await client.GetHistoryFromAsync(_noon),
+            await client.GetOutagesAsync(),
             await client.GetEventsAsync(since: 1),
         ]);
     }

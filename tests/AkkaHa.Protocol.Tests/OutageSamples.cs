@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Outages;
 using AkkaHa.Protocol.Operator;
@@ -27,11 +28,18 @@ internal static class OutageSamples
         Alerted = OutageStage.Stalled,
     };
 
+    public static OwedAlert Alert =>
+        new(Node, "mail", Time, "node-lost", "pve2", "pve2 failed", "outage/7", Severity.Critical);
+
     public static NoteAlert Note => new(7, OutageStage.Ended);
 
     public static IEnumerable<object> Messages =>
     [
         new OutageQuery(),
+        new EventsRequest(0) { From = Time, CopiesOf = [Node] },
+        new EventsReply([]) { AnsweredBy = Node, Gaps = [new(Node, Time), new(Node, null)], Outages = [Outage] },
+        new EventCopies(Node, 3, [new(1, Time, Node, "armed", "cluster", "it is armed", default)], [Alert], [Alert]),
+        new EventsCopied(Node, 3, Time),
         new OutageReply([Outage, new(8, OutageCause.Lost, Node, Time)]),
     ];
 }

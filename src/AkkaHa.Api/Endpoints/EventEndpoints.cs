@@ -19,10 +19,13 @@ internal static class EventEndpoints
                 new NodeEvents(gateway.For(http), subject, kind).ListAsync(since, Limit(limit), http.RequestAborted))
             .WithName("listEvents")
             .WithSummary("List this node's latest events, or those after a sequence number, oldest first.");
-        api.MapGet("/v1/history", (HttpContext http, DateTimeOffset? from, int? limit, string? subject) =>
-                new NodeEvents(gateway.For(http), subject).HistoryAsync(from, Limit(limit), http.RequestAborted))
+        api.MapGet("/v1/history", (HttpContext http, DateTimeOffset? from, int? limit, string? subject, bool? gaps) =>
+                new NodeEvents(gateway.For(http), subject)
+                    .HistoryAsync(from, Limit(limit), http.RequestAborted, gaps == true))
             .WithTags("events").WithName("getHistory")
-            .WithSummary("List the latest events of all reachable nodes, oldest first.");
+            .WithSummary(
+                "List the latest events of all nodes, oldest first. With gaps=true, one event of kind history-gap "
+                + "follows for each node that does not answer.");
         api.MapGet("/v1/outages", (HttpContext http, CancellationToken stop) => gateway.For(http).AskAsync(
                 () => new OutageQuery(), (OutageReply own) => OutageAnswers.ToApi(own.Outages), stop))
             .WithTags("events").WithName("listOutages")

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drills.Canary;
@@ -33,6 +34,11 @@ internal sealed record CrmContext(
         Actor.ActorSelection(Node.PathOn(node, actor)).Tell(message);
 
     public void TellLrm(NodeName node, object message) => Tell(node, ActorNames.Lrm, message);
+
+    public static RecordEvent EventOf(ProblemAlert alert, Epoch epoch) =>
+        new(alert.Event, alert.Subject, alert.Text, epoch) { Key = alert.Key, Severity = alert.Severity };
+
+    public void Record(ProblemAlert alert, Epoch epoch) => Events.Tell(EventOf(alert, epoch));
 
     public void Record(string kind, string subject, string text, Epoch epoch) =>
         Events.Tell(new RecordEvent(kind, subject, text, epoch));

@@ -3,8 +3,10 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
@@ -33,12 +35,18 @@ internal sealed class CrmEvents(
         var defined = (entry.Command as AddResource)?.Definition ?? (entry.Command as SetResource)?.Definition;
         if (committed.IsApplied && defined is { Name.Length: > 0 })
             crm.Events.Tell(new NameGuests([defined]));
+        var begun = log.Committed.Outages is [.., var last] && last.Id == entry.Index ? last : null;
         foreach (var record in committed.IsApplied ? EventTexts.Of(entry, committed.Before, log.Committed) : [])
         {
-            crm.Events.Tell(record);
+            // The announcer reports the loss. Only a cluster with older nodes keeps no record of it.
+            if (begun is not null && record.Kind == EventKinds.NodeLost)
+                continue;
+            crm.Events.Tell(begun is { Cause: OutageCause.Storage } ? Beginning(begun, record) : record);
             problems.OnEvent(record);
         }
 
+        if (!ReferenceEquals(committed.Before.Outages, log.Committed.Outages))
+            problems.Outages.OnCommitted();
         foreach (var guest in resolved)
             CheckDisks(guest, entry.Epoch);
     }
@@ -55,6 +63,9 @@ internal sealed class CrmEvents(
         (observer.Rounds, var slow) = observer.Rounds.OfOrders(log.Committed, observed);
         slow.ForEach(Report);
     }
+
+    private static RecordEvent Beginning(Outage outage, RecordEvent record) =>
+        (outage.Drill is null ? record : record.AsDrill()) with { Key = OutageAlerts.KeyOf(outage) };
 
     private void Report(SlowRound round) => crm.Record(EventKinds.RoundSlow, round.Subject, round.Text, log.Epoch);
 

@@ -8,6 +8,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Operator;
 
@@ -284,15 +285,13 @@ internal static class EventTexts
     /// <summary>A host that was reset while running guests, and came back before it was declared lost.</summary>
     private static RecordEvent? Reset(LogEntry entry, ClusterState before)
     {
-        if (entry.Command is not AdmitBoot { Report: { Session.Boot: var boot } report }
-            || before.Nodes.GetValueOrDefault(boot.Node) is not { IsOnline: true, Leaving: null } node
-            || before.Shutdown is not null || node.Admitted == boot
-                || node.Admitted?.Id.Value == report.LastShutDownBoot)
+        if (entry.Command is not AdmitBoot admission || !OutageBeginnings.IsUnexpectedReboot(before, admission))
             return null;
+        var node = before.Nodes[admission.Report.Session.Node];
         var guests = before.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id).ToList();
         var text = $"{node.Name} rebooted unexpectedly (power, kernel or watchdog) while running "
             + string.Join(", ", guests);
-        return guests.Count == 0 ? null : new RecordEvent(EventKinds.NodeLost, node.Name.Value, text, entry.Epoch);
+        return new RecordEvent(EventKinds.NodeLost, node.Name.Value, text, entry.Epoch);
     }
 
     /// <summary>A recovery that took longer than promised.</summary>

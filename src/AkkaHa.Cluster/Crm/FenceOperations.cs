@@ -41,7 +41,11 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
         // The replica of this node may be behind.
         fencing.Owners.Follow(committed);
         var byDevice = Orders.OpenFences(committed)
-            .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Settings));
+            .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Settings))
+            .ConvertAll(task => task with
+            {
+                EndsByTime = LostNodes.EndsByTime(committed.Nodes[task.Attempt.Boot.Node]),
+            });
         _devices.Tell(new OpenFences(byDevice, leader.Epoch, until)
         {
             Power = PowerRequests.Open(committed)

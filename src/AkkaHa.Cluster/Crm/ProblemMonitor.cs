@@ -26,8 +26,11 @@ internal sealed class ProblemMonitor(
     private TimeSpan _polledAt;
     private ImmutableList<Problem> _ofVerdicts = [];
 
+    public OutageAnnouncer Outages { get; } = new(crm, log);
+
     public void OnElected()
     {
+        Outages.OnElected();
         _history = ProblemHistory.Inherit(concerns?.Announced ?? [], crm.Now);
         // The nodes have not reported to this CRM yet.
         _polledAt = crm.Now;
@@ -68,9 +71,10 @@ internal sealed class ProblemMonitor(
             ? [.. VerdictProblems.Of(log.Committed, seen, verdicts.OfEachNode(seen), status.Findings)]
             : [];
         status = status.WithFindings(status.Findings.Concat(_ofVerdicts));
-        (_history, var alerts) = _history.Poll(ProblemList.Of(status), seen);
+        var problems = ProblemList.Of(status);
+        (_history, var alerts) = _history.Poll(OutageAlerts.Cover(log.Committed, problems), seen);
         foreach (var alert in alerts)
-            crm.Record(alert.Event, alert.Subject, alert.Text, log.Epoch);
+            crm.Record(alert, log.Epoch);
         Share(seen);
 
         var cutOff = _history.Lasting(ProblemKinds.UplinkDown).Select(node => new NodeName(node));
@@ -82,6 +86,7 @@ internal sealed class ProblemMonitor(
         };
         foreach (var order in DiskErrors.ToResume(log.Committed, seen))
             crm.TellLrm(order.Session.Node, order);
+        Outages.OnPoll(status, problems, seen);
     }
 
     // Repeated even when nothing is left, because a node may have been away when the last problem cleared.

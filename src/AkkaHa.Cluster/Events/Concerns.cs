@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
@@ -41,6 +42,12 @@ internal sealed class Concerns(Func<IReadOnlyList<string>> look)
 
     /// <summary>The incarnation of each node that was too old to join. Kept here for the same reason.</summary>
     internal ConcurrentDictionary<NodeName, long> OutdatedPeers { get; } = new();
+
+    /// <summary>The alerts that other nodes have yet to deliver. Kept here for the same reason.</summary>
+    internal AlertStandby Standby { get; set; } = new();
+
+    /// <summary>Until when a drill's fault on this node explains a loss of quorum, on the monotonic clock.</summary>
+    internal TimeSpan? DrillUntil { get; set; }
 
     internal ClockReadings Clocks { get; private set; } = new();
 

@@ -203,7 +203,8 @@ internal sealed class FenceActor : TimedActor
                 break;
             case FenceStep.Record(var text, var isExhausted):
                 _events.Tell(new RecordEvent(
-                    isExhausted ? EventKinds.FenceExhausted : EventKinds.FenceFailed, Target.Value, text, _epoch));
+                    isExhausted ? EventKinds.FenceExhausted : EventKinds.FenceFailed, Target.Value, text, _epoch)
+                { IsAlertedByCrm = isExhausted && _order.EndsByTime });
                 break;
             default:
                 throw new InvariantViolation($"{step.GetType().Name} is no known step of a fence");

@@ -65,11 +65,8 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<EventsRequest>(_events.Forward);
         Receive<HistoryRequest>(request =>
         {
-            var (asker, members) = (Sender, _view.Members.Add(_node.Self));
-            var question = new EventsRequest(0, request.Limit) { From = request.From };
-            Action<ImmutableList<EventsReply>> end = answers => asker.Tell(
-                new EventsReply(History.Of(answers.SelectMany(a => a.Events), request.Limit)), ActorRefs.NoSender);
-            Context.ActorOf(Props.Create(() => new MemberInquiry<EventsReply>(_node, members, ActorNames.Events, question, end)));
+            var (asker, reachable) = (Sender, _view.Reachable);
+            Context.ActorOf(Props.Create(() => new HistoryInquiry(_node, request, reachable, asker)));
         });
         Receive<OutageQuery>(_ => replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, node.Times.StatusTimeout)
             .PipeTo(

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
 
@@ -77,7 +78,7 @@ internal sealed class FreezeActor : TimedActor
             notices.IsLossReported = false;
             Record(EventKinds.NodeResumed, _node.Self.Value, $"{_node.Self} has quorum again");
             if (notices.HasAlerted)
-                Record(EventKinds.ProblemCleared, _node.Self.Value, $"{_node.Self}: no-quorum has cleared");
+                ReportReturn();
             notices.HasAlerted = false;
         }
         else if (!hasLease && !notices.IsLossReported && !isExpiryExplained)
@@ -91,6 +92,13 @@ internal sealed class FreezeActor : TimedActor
             Record(EventKinds.GuestKilled, id, $"{_node.Self} killed {id}: the node has no lease, and {killed.Reason}");
         }
     }
+
+    private void ReportReturn() => _events.Tell(
+        new RecordEvent(EventKinds.ProblemCleared, _node.Self.Value, $"{_node.Self}: no-quorum has cleared")
+        {
+            Key = OwedAlert.KeyOf(EventKinds.QuorumLost, _node.Self.Value),
+            Severity = Severity.Info,
+        });
 
     private void ReportLoss()
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Health;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.StateLog;
@@ -13,6 +14,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
@@ -286,8 +288,11 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void OnDrillFault(DrillFault fault)
     {
         (_manager, var isAccepted) = _manager.InjectFault(fault);
-        if (isAccepted)
-            _host.Inject(fault, Sender);
+        if (!isAccepted)
+            return;
+        if (fault.Kind != DrillKind.Storage)
+            Context.Local(ActorNames.Events).Tell(new ExpectDrill(fault.Lasts));
+        _host.Inject(fault, Sender);
     }
 
     private static void OnLoadMeasured(HostDuties.LoadMeasured measured)

@@ -33,6 +33,9 @@ internal sealed class AlertCommand(
             Environment = new Dictionary<string, string?>
             {
                 ["AKKAHA_NODE"] = node.Value,
+                ["AKKAHA_CLUSTER"] = happened.Cluster,
+                ["AKKAHA_SEVERITY"] = happened.Severity.Word(),
+                ["AKKAHA_KEY"] = happened.Key,
                 ["AKKAHA_TIME"] = happened.At.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
             },
         });

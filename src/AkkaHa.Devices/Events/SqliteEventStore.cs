@@ -24,12 +24,21 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
         RunAsync<IReadOnlyList<StoredEvent>>(connection => Read(
             connection, "SELECT * FROM event WHERE sequence > $after ORDER BY sequence LIMIT $limit", sequence, limit));
 
-    public Task AppendAsync(IReadOnlyList<StoredEvent> events) => RunAsync(connection =>
+    public Task AppendAsync(IReadOnlyList<StoredEvent> events) => AppendAsync("event", "", events, retention);
+
+    public Task<IReadOnlyList<StoredEvent>> CopiesAsync() => RunAsync<IReadOnlyList<StoredEvent>>(
+        connection => Read(connection, "SELECT * FROM copy ORDER BY rowid", 0, 0, isCopy: true));
+
+    public Task AppendCopiesAsync(IReadOnlyList<StoredEvent> copies, int kept) =>
+        AppendAsync("copy", ", $origin", copies, kept);
+
+    private Task<bool> AppendAsync(
+        string table, string more, IReadOnlyList<StoredEvent> events, int kept) => RunAsync(connection =>
     {
         using var transaction = connection.BeginTransaction();
         using var insert = connection.CreateCommand();
-        insert.CommandText =
-            "INSERT OR REPLACE INTO event VALUES ($sequence, $at, $kind, $subject, $text, $number, $node, $uid, $by)";
+        insert.CommandText = $"INSERT OR REPLACE INTO {table} "
+            + $"VALUES ($sequence, $at, $kind, $subject, $text, $number, $node, $uid, $by{more})";
         foreach (var e in events)
         {
             insert.Parameters.Clear();
@@ -42,18 +51,20 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
             insert.Parameters.AddWithValue("$node", e.Epoch.Node.Value);
             insert.Parameters.AddWithValue("$uid", e.Epoch.ProcessUid);
             insert.Parameters.AddWithValue("$by", e.By);
+            insert.Parameters.AddWithValue("$origin", e.Origin.Value);
             insert.ExecuteNonQuery();
         }
 
         using var trim = connection.CreateCommand();
-        trim.CommandText = "DELETE FROM event WHERE sequence <= (SELECT MAX(sequence) FROM event) - $retention";
-        trim.Parameters.AddWithValue("$retention", retention);
+        trim.CommandText = $"DELETE FROM {table} WHERE rowid <= (SELECT MAX(rowid) FROM {table}) - $retention";
+        trim.Parameters.AddWithValue("$retention", kept);
         trim.ExecuteNonQuery();
         transaction.Commit();
         return true;
     });
 
-    private static List<StoredEvent> Read(SqliteConnection connection, string sql, long after, int limit)
+    private static List<StoredEvent> Read(
+        SqliteConnection connection, string sql, long after, int limit, bool isCopy = false)
     {
         using var query = connection.CreateCommand();
         query.CommandText = sql;
@@ -71,7 +82,8 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
                 node.Length == 0
                     ? Epoch.None
                     : new Epoch(reader.GetInt64("epoch_number"), new NodeName(node), reader.GetInt64("epoch_process_uid")),
-                reader.GetString("by")));
+                reader.GetString("by"))
+            { Origin = isCopy ? new(reader.GetString("origin")) : default });
         }
 
         return found;
@@ -113,6 +125,7 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
               epoch_node TEXT NOT NULL,
               epoch_process_uid INTEGER NOT NULL,
               by TEXT NOT NULL);
+            CREATE TABLE IF NOT EXISTS copy AS SELECT *, '' AS origin FROM event WHERE FALSE;
             """;
         create.ExecuteNonQuery();
     }

@@ -38,6 +38,9 @@ internal static partial class WebHookContent
             ["kind"] = alert.Kind,
             ["subject"] = alert.Subject,
             ["time"] = alert.At.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+            ["cluster"] = alert.Cluster,
+            ["severity"] = alert.Severity.Word(),
+            ["key"] = alert.Key,
         };
         switch (service)
         {

@@ -19,10 +19,11 @@ internal sealed class NodeEvents(NodeRequests node, string? subject = null, stri
         return [.. since is null ? found.TakeLast(limit) : found.Take(limit)];
     }
 
-    public Task<IReadOnlyList<Event>> HistoryAsync(DateTimeOffset? from, int limit, CancellationToken stop) =>
+    public Task<IReadOnlyList<Event>> HistoryAsync(
+        DateTimeOffset? from, int limit, CancellationToken stop, bool withGaps = false) =>
         node.AskAsync<EventsReply, IReadOnlyList<Event>>(
             () => new HistoryRequest(from ?? DateTimeOffset.UnixEpoch, subject is null ? limit : MaxLimit),
-            reply => [.. Matching(reply).TakeLast(limit)],
+            reply => [.. Matching(reply).TakeLast(limit), .. withGaps ? reply.Gaps.Select(AsEvent) : []],
             stop);
 
     public async Task<long> LastSequenceAsync(CancellationToken stop) =>
@@ -41,6 +42,9 @@ internal sealed class NodeEvents(NodeRequests node, string? subject = null, stri
             await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
         }
     }
+
+    private static Event AsEvent(HistoryGap gap) => new(
+        0, gap.CopiedUntil ?? DateTimeOffset.UnixEpoch, gap.Node.Value, HistoryGap.Kind, gap.Node.Value, gap.Text, "");
 
     private Task<EventsReply> AfterAsync(long since, CancellationToken stop) =>
         node.AskAsync(() => new EventsRequest(since, MaxLimit), (EventsReply reply) => reply, stop);

@@ -7,7 +7,8 @@ using AkkaHa.Node.Settings;
 namespace AkkaHa.Node.Reload;
 
 /// <summary>Gives each configured alert channel an outbox, which keeps its alerts across reloads.</summary>
-internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Action<string> warn) : IAlert, IDisposable
+internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Action<string> warn)
+    : IAlertQueue, IDisposable
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(20);
@@ -20,11 +21,14 @@ internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Actio
     {
         var channels = devices.AlertChannels(settings);
         foreach (var (name, outbox) in _outboxes)
-            outbox.Channel = channels.GetValueOrDefault(name);
+            (outbox.Channel, outbox.Cluster) = (channels.GetValueOrDefault(name), settings.ClusterName);
         foreach (var (name, channel) in channels.Where(channel => !_outboxes.ContainsKey(channel.Key)))
         {
             var file = Path.Combine(settings.DataDirectory, $"alerts-{name}.json");
-            var outbox = new AlertOutbox(settings.Node, channel, file, time, warn);
+            var outbox = new AlertOutbox(settings.Node, name, channel, file, time, warn)
+            {
+                Cluster = settings.ClusterName,
+            };
             _outboxes = _outboxes.Add(name, outbox);
             _ = outbox.RunAsync(_stop.Token);
         }
@@ -41,14 +45,14 @@ internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Actio
             Remedy = new("akkaha alerts test", $"on {self}: try its alert channels"),
         };
 
-    public bool Tells(string kind) => _outboxes.Values.Any(outbox => outbox.Channel?.Tells(kind) == true);
+    public ImmutableList<OwedAlert> Undelivered => [.. _outboxes.Values.SelectMany(outbox => outbox.Pending)];
 
-    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
-    {
-        foreach (var outbox in _outboxes.Values)
-            outbox.Add(happened);
-        return Task.FromResult<string?>(null);
-    }
+    public IEnumerable<string> ChannelsOf(string kind) =>
+        _outboxes.Where(outbox => outbox.Value.Channel?.Tells(kind) == true).Select(outbox => outbox.Key);
+
+    public void Add(OwedAlert alert) => _outboxes.GetValueOrDefault(alert.Channel)?.Add(alert);
+
+    public void Withdraw(OwedAlert alert) => _outboxes.GetValueOrDefault(alert.Channel)?.Withdraw(alert);
 
     /// <summary>Lets new alerts leave before the daemon exits. No other node may be left to report its stop.</summary>
     public async Task DrainAsync()

@@ -15,6 +15,13 @@ internal sealed record AlertSettings(ImmutableList<string> Command, ImmutableSor
     /// <summary>The webhook that receives each alert; null for none.</summary>
     public Uri? WebHook { get; init; }
 
+    /// <summary>The name of the cluster in alerts; null for the names of its nodes.</summary>
+    public string? Cluster { get; init; }
+
+    // A list that was written for 0.5.0 expects the end of a node's outage as 'problem-cleared'.
+    private static ImmutableSortedSet<string> WithEnds(ImmutableList<string> events) =>
+        [.. events.Contains(EventKinds.ProblemCleared) ? events.Add(EventKinds.OutageEnded) : events];
+
     internal static AlertSettings Read(Section section)
     {
         var events = section.Texts("events");
@@ -26,10 +33,11 @@ internal sealed record AlertSettings(ImmutableList<string> Command, ImmutableSor
         if (mail?.Any(char.IsControl) == true)
             throw section.Wrong("mail", "has more than one line; expected comma-separated addresses");
         return new AlertSettings(
-            section.Texts("command"), [.. events],
+            section.Texts("command"), WithEnds(events),
             section.Duration("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)))
         {
             Mail = mail,
+            Cluster = section.TextOrNone("cluster"),
             WebHook = section.TextOrNone("web-hook") is not { } hook ? null
                 : Uri.TryCreate(hook, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address
                 : throw section.Wrong("web-hook", "is not a URL; expected one that begins with https:// or http://"),

@@ -237,6 +237,9 @@ internal sealed record NodeSettings
     /// <summary>How alerts are sent.</summary>
     public AlertSettings? Alerts { get; init; }
 
+    /// <summary>How alerts name the cluster.</summary>
+    internal string ClusterName => Alerts?.Cluster ?? string.Join('+', Nodes.Keys.Take(3));
+
     /// <summary>How many events are kept.</summary>
     public int EventRetention { get; init; } = 100_000;
 

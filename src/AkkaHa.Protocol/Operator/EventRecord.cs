@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State.Outages;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -36,6 +37,12 @@ internal static class EventKinds
 
     /// <summary>A boot was declared lost.</summary>
     public const string NodeLost = "node-lost";
+
+    /// <summary>No guest waits any more in an outage. The text has the outcome.</summary>
+    public const string OutageEnded = "outage-ended";
+
+    /// <summary>A guest has exited without an order. The text says where it runs again.</summary>
+    public const string GuestCrashed = "guest-crashed";
 
     /// <summary>A node left cleanly, running nothing.</summary>
     public const string NodeLeft = "node-left";
@@ -255,6 +262,8 @@ internal static class EventKinds
             CrmDeposed,
             NodeAdmitted,
             NodeLost,
+            OutageEnded,
+            GuestCrashed,
             NodeLeft,
             NodeCondemned,
             FenceStarted,
@@ -350,12 +359,35 @@ internal sealed record EventsRequest(long Since, int Limit = 1000) : IOperatorQu
 
     /// <summary>Selects the newest events from this time on; null for the oldest after <see cref="Since"/>.</summary>
     public DateTimeOffset? From { get; init; }
+
+    /// <summary>With <see cref="From"/>: the nodes whose events are added from copies.</summary>
+    public ImmutableList<NodeName> CopiesOf { get; init; } = [];
 }
 
-/// <summary>Asks any node for the events of all reachable nodes.</summary>
+/// <summary>Asks any node for the events of all nodes.</summary>
 /// <param name="From">Selects the events from this time on.</param>
 /// <param name="Limit">The maximum number of events; the newest are kept.</param>
 internal sealed record HistoryRequest(DateTimeOffset From, int Limit = 1000) : IOperatorQuery<EventsReply>;
 
 /// <summary>The requested events, oldest first.</summary>
-internal sealed record EventsReply(ImmutableList<EventRecord> Events);
+internal sealed record EventsReply(ImmutableList<EventRecord> Events)
+{
+    /// <summary>Null from a version before 0.6.0.</summary>
+    public NodeName? AnsweredBy { get; init; }
+
+    /// <summary>In a history: the nodes that did not answer.</summary>
+    public ImmutableList<HistoryGap> Gaps { get; init; } = [];
+
+    /// <summary>In a history: the outages that have not ended, and so have no event with their outcome.</summary>
+    public ImmutableList<Outage> Outages { get; init; } = [];
+}
+
+/// <summary>A node whose events are known only from copies, the newest of which has this time.</summary>
+internal sealed record HistoryGap(NodeName Node, DateTimeOffset? CopiedUntil)
+{
+    public const string Kind = "history-gap";
+
+    public string Text => CopiedUntil is { } until
+        ? $"{Node} does not answer. Its events up to {until:u} are shown from copies; any later ones are missing"
+        : $"{Node} does not answer. Any events that it has recorded in this period are missing";
+}

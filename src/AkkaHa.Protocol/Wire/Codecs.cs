@@ -26,6 +26,7 @@ internal static class Codecs
         .. LeaseMapping.Codecs,
         .. RollingMapping.Codecs,
         .. LoadMapping.Codecs,
+        .. EventMapping.Codecs,
         .. ProblemMapping.Codecs,
         .. OutageMapping.Codecs,
         .. ShutdownMapping.Codecs,
@@ -165,16 +166,6 @@ internal static class Codecs
         Codec.Of<ExplainReply, ExplainReplyPb>("op.explain", m => m.ToWire(), ExplainReplyPb.Parser, w => w.FromWire()),
         Codec.Of<PlanRequest, PlanRequestPb>("op.plan?", m => m.ToWire(), PlanRequestPb.Parser, w => w.FromWire()),
         Codec.Of<PlanReply, PlanReplyPb>("op.plan", m => m.ToWire(), PlanReplyPb.Parser, w => w.FromWire()),
-        Codec.Of<EventsRequest, EventsRequestPb>(
-            "op.events?",
-            m => m.ToWire(),
-            EventsRequestPb.Parser,
-            w => new EventsRequest(w.Since, w.Limit) { From = TimeMapping.Time(w.HasFrom, w.From) }),
-        Codec.Of<HistoryRequest, HistoryRequestPb>(
-            "op.history?",
-            m => new HistoryRequestPb { From = m.From.UtcTicks, Limit = m.Limit },
-            HistoryRequestPb.Parser,
-            w => new HistoryRequest(TimeMapping.Time(w.From), w.Limit)),
         Codec.Of<LastFenceTestRequest, LastFenceTestRequestPb>(
             "op.last-fence-test?",
             _ => new LastFenceTestRequestPb(),
@@ -183,6 +174,5 @@ internal static class Codecs
         Codec.Of<FenceTestRequest, FenceTestRequestPb>(
             "op.fence-test?", m => m.ToWire(), FenceTestRequestPb.Parser, w => w.FromWire()),
         Codec.Of<FenceTestReport, FenceTestReportPb>("op.fence-test", m => m.ToWire(), FenceTestReportPb.Parser, w => w.FromWire()),
-        Codec.Of<EventsReply, EventsReplyPb>("op.events", m => m.ToWire(), EventsReplyPb.Parser, w => w.FromWire()),
     ];
 }

@@ -35,6 +35,9 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
 
     public List<StoredEvent> Alerts { get; } = [];
 
+    /// <summary>Whether the receiver of alerts is down.</summary>
+    public bool RefusesAlerts { get; set; }
+
     public void Alerted(NodeName node, StoredEvent alert)
     {
         Alerts.Add(alert);

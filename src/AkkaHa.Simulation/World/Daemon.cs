@@ -34,6 +34,7 @@ internal sealed class Daemon
     private readonly Coroutines _devices;
     private readonly ConfigStore? _store;
     private NodeContext? _context;
+    private SimulatedAlert? _alerts;
     private ActorSystem? _system;
     private IActorRef? _operator;
     private bool _stopping;
@@ -260,7 +261,7 @@ internal sealed class Daemon
             ShutdownHost = _machine.ShutdownHost,
             Rehearsals = _machine.Rehearsals,
             LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
-            Alert = new SimulatedAlert(world, settings.Alerts!.Events),
+            Alert = _alerts ??= new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,
             NfsLocks = world.Nfs?.LocksOf(_machine, _devices),
             Ceph = world.Ceph?.HostOf(_machine, _devices),

@@ -227,6 +227,20 @@ public sealed class EndpointTests
     }
 
     [Fact]
+    public async Task The_history_names_the_nodes_that_do_not_answer_only_on_request()
+    {
+        await using var api = await ServedApi.Start();
+        api.Answer = _ => new EventsReply([Answers.Event(1)]) { Gaps = [new(new("pve2"), null)] };
+
+        async Task<IEnumerable<string>> Kinds(string query) =>
+            (await api.Http.GetFromJsonAsync<IReadOnlyList<Event>>($"/v1/history{query}", ApiJson.Options))!
+            .Select(e => e.Kind);
+
+        Assert.Equal(["resource-started"], await Kinds(""));
+        Assert.Equal(["resource-started", "history-gap"], await Kinds("?gaps=true&subject=vm:100"));
+    }
+
+    [Fact]
     public async Task The_event_stream_delivers_each_event_once_and_resumes_after_a_disconnect()
     {
         await using var api = await ServedApi.Start();

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Events;
 using AkkaHa.Protocol.Operator;
 
@@ -19,26 +21,18 @@ public sealed class AlertTests : ActorTests
         events.Tell(new RecordEvent(EventKinds.SplitBrain, "vm:100", "two nodes ran it"));
         events.Tell(new RecordEvent(EventKinds.SplitBrain, "vm:101", "two nodes ran it"));
 
-        Assert.Equal("vm:100", ExpectMsg<StoredEvent>().Subject);
-        ExpectNoMsg(TimeSpan.FromMilliseconds(100));
-        alert.Answer("the pager is off");
-        Assert.Equal("vm:101", ExpectMsg<StoredEvent>().Subject);
-        alert.Answer(null);
+        Assert.Equal("split-brain/vm:100", ExpectMsg<OwedAlert>().Key);
+        Assert.Equal("split-brain/vm:101", ExpectMsg<OwedAlert>().Key);
     }
 
-    private sealed class RecordingAlert(IActorRef told) : IAlert
+    private sealed class RecordingAlert(IActorRef told) : IAlertQueue
     {
-        private TaskCompletionSource<string?> _answer = new();
+        public ImmutableList<OwedAlert> Undelivered => [];
 
-        public bool Tells(string kind) => kind == EventKinds.SplitBrain;
+        public IEnumerable<string> ChannelsOf(string kind) => kind == EventKinds.SplitBrain ? ["mail"] : [];
 
-        public Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
-        {
-            _answer = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            told.Tell(happened);
-            return _answer.Task;
-        }
+        public void Add(OwedAlert alert) => told.Tell(alert);
 
-        public void Answer(string? problem) => _answer.SetResult(problem);
+        public void Withdraw(OwedAlert alert) => throw new NotSupportedException();
     }
 }

@@ -78,23 +78,6 @@ public sealed class AlertChannelsTests : IDisposable
         Assert.Equal(isDelivered, await raising is null);
     }
 
-    [Fact]
-    public async Task A_failing_channel_blocks_no_other()
-    {
-        var told = _folder["told"];
-        var ways = new AlertChannels(
-        [
-            new AlertMail("root", _kinds, Real.Patience, Real.Tools, _folder["no-sendmail"]),
-            new AlertCommand(["/bin/sh", "-c", $"cat > {told}"], _kinds, Real.Patience, Real.Tools),
-        ]);
-
-        Assert.Contains("no-sendmail", await ways.RaiseAsync(Real.Pve1, _killed), StringComparison.Ordinal);
-
-        Assert.Equal(_killed.Text + "\n", await File.ReadAllTextAsync(told));
-        Assert.True(ways.Tells(_killed.Kind));
-        Assert.False(ways.Tells("node-up"));
-    }
-
     private static async Task<(string Head, JsonNode Body)> Receive(TcpListener receiver, string answer, string reply = "")
     {
         using var client = await receiver.AcceptTcpClientAsync();

@@ -35,6 +35,20 @@ public sealed class SqliteEventStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task The_newest_copies_are_kept_apart_in_the_order_of_their_arrival()
+    {
+        StoredEvent[] copies =
+            [Event(9), Event(2) with { Origin = new("pve2") }, Event(2) with { Origin = new("pve3") }];
+        copies[0] = copies[0] with { Origin = new("pve2") };
+        await Store(100).AppendAsync([Event(2)]);
+
+        await Store(100).AppendCopiesAsync(copies, kept: 2);
+
+        Assert.Equal(copies[1..], await Store(100).CopiesAsync());
+        Assert.Equal([Event(2)], await Store(100).NewestAsync(10));
+    }
+
+    [Fact]
     public async Task A_file_that_cannot_be_written_fails_and_does_not_hang()
     {
         var store = new SqliteEventStore(_folder["missing/events.db"], 10, Real.Time);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Events;
 
 namespace AkkaHa.Devices.Tests.Events;
@@ -24,6 +25,7 @@ public sealed class WebHookContentTests
         var field = path.Split('/').Aggregate(body, (node, step) => (int.TryParse(step, out var i) ? node[i] : node[step])!);
         Assert.Equal(text, (string?)field);
         Assert.Equal(["text", "node", "kind", "subject", "time"], body.AsObject().Select(member => member.Key).Take(5));
+        Assert.Equal("lab critical problem/vm:100", $"{body["cluster"]} {body["severity"]} {body["key"]}");
     }
 
     [Fact]
@@ -40,7 +42,8 @@ public sealed class WebHookContentTests
 
     private static async Task<string> BodyFor(string url, string text = Alert)
     {
-        var alert = new StoredEvent(1, DateTimeOffset.UnixEpoch, "problem", "vm:100", text, default, "");
+        var alert = new StoredEvent(1, DateTimeOffset.UnixEpoch, "problem", "vm:100", text, default, "")
+        { Cluster = "lab", Severity = Severity.Critical };
         using var content = WebHookContent.For(new Uri(url), Real.Pve1, alert);
         return await content.ReadAsStringAsync();
     }

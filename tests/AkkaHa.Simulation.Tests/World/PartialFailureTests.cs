@@ -202,7 +202,8 @@ public sealed class PartialFailureTests
         Run(15);
 
         Assert.NotEqual(Home, Host);
-        Assert.Matches($"keeps crashing.*{Home}.*OOM killer", Assert.Single(Alerts).Text);
+        Assert.Equal([EventKinds.GuestCrashed, EventKinds.GuestCrashed, EventKinds.Problem], GuestAlerts);
+        Assert.Matches($"keeps crashing.*{Home}.*OOM killer", Alerts[2].Text);
     }
 
     [SimulatedFact]
@@ -260,7 +261,7 @@ public sealed class PartialFailureTests
         Run(60);
 
         Assert.Equal((4, 9), (most, Cluster.Home.Guests.Count));
-        Assert.Equal([EventKinds.NodeLost, EventKinds.ProblemCleared], Alerts.Select(alert => alert.Kind));
+        Assert.Equal([EventKinds.NodeLost, EventKinds.OutageEnded], Alerts.Select(alert => alert.Kind));
     }
 
     [SimulatedFact]

@@ -27,7 +27,7 @@ internal sealed class ScriptedCluster
         World.Oracles.OnCommitted = entry => Log.Add(entry.Command);
         prepare?.Invoke(World);
         World.PowerOn();
-        Await(() => State.Nodes.Count == 3, 60);
+        Await(() => State.Nodes.Count == World.Machines.Count - World.Settings.Arbiters.Count, 60);
         Run(1);
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -37,13 +38,14 @@ internal static class EventsCommand
             var about = parsed.GetValue(subject) is { } typed ? GuestNames.Subject(typed) : null;
             return async (client, endpoint, stop) =>
             {
-                var printed = new HashSet<(NodeName, long)>();
+                var printed = new HashSet<(NodeName, long, DateTimeOffset)>();
+                var silent = new HashSet<NodeName>();
                 while (true)
                 {
                     var reply = await client.Ask(endpoint, new HistoryRequest(from, EventsRequest.MaxLimit))
                         .ConfigureAwait(false);
                     var matching = reply.Events.Where(e => about is null || e.Subject == about);
-                    foreach (var e in matching.Where(e => printed.Add((e.Node, e.Sequence))))
+                    foreach (var e in matching.Where(e => printed.Add((e.Node, e.Sequence, e.At))))
                     {
                         if (parsed.GetValue(json))
                             await JsonOption.Write(StatusAnswers.Of(e)).ConfigureAwait(false);
@@ -52,8 +54,13 @@ internal static class EventsCommand
                                 .ConfigureAwait(false);
                     }
 
+                    silent.IntersectWith(reply.Gaps.Select(gap => gap.Node));
+                    foreach (var gap in reply.Gaps.Where(gap => silent.Add(gap.Node)))
+                        await Console.Error.WriteLineAsync($"note: {gap.Text}.").ConfigureAwait(false);
                     if (!parsed.GetValue(follow))
                     {
+                        foreach (var report in reply.Outages.Where(o => IsAbout(o, about)).Select(OutageTexts.Report))
+                            await Console.Error.WriteLineAsync($"open: {report}.").ConfigureAwait(false);
                         if (printed.Count == 0)
                         {
                             await Console.Error.WriteLineAsync(
@@ -70,6 +77,9 @@ internal static class EventsCommand
             };
         });
     }
+
+    private static bool IsAbout(Outage outage, string? subject) =>
+        subject is null || subject == outage.Subject || (ResourceId.TryParse(subject, out var id) && outage.Awaits(id));
 
     private static DateTimeOffset Time(string text, DateTimeOffset now)
     {

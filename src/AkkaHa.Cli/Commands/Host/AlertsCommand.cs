@@ -29,7 +29,8 @@ internal static class AlertsCommand
         }
 
         var alert = new StoredEvent(
-            0, time.GetUtcNow(), "test", settings.Node.Value, "This is a test alert.", default, "");
+            0, time.GetUtcNow(), "test", settings.Node.Value, "This is a test alert.", default, "")
+        { Cluster = settings.ClusterName };
         var code = ExitCodes.Ok;
         foreach (var (name, channel) in channels)
         {

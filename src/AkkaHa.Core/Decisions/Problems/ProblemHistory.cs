@@ -3,7 +3,13 @@ using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Core.Decisions.Problems;
 
-internal sealed record ProblemAlert(string Event, string Subject, string Text);
+internal sealed record ProblemAlert(string Event, string Subject, string Text)
+{
+    /// <inheritdoc cref="OwedAlert.Key" />
+    public required string Key { get; init; }
+
+    public Severity Severity { get; init; }
+}
 
 /// <summary>Tracks how long problems last. Each gets one alert when it appears, and one when it clears.</summary>
 internal sealed record ProblemHistory
@@ -77,7 +83,7 @@ internal sealed record ProblemHistory
                 && seen.Now - entry.AlertFrom >= problem.AlertAfter;
             next[problem.Key] = isDue ? Announced(entry) : entry;
             if (isDue && !problem.Kind.Alert.IsSentElsewhere)
-                alerts.Add((problem.Kind.Name, new(problem.Kind.Alert.Event, problem.Subject, TextOf(problem))));
+                alerts.Add((problem.Kind.Name, Appeared(problem)));
         }
 
         // A guest's problem that has given way to a critical one, such as its kill, has not cleared.
@@ -93,7 +99,7 @@ internal sealed record ProblemHistory
             else if (seen.Now - entry.SeenAt < ClearAfter || critical.Contains(key.Subject))
                 next[key] = entry;
             else
-                alerts.Add((key.Kind, new(AlertRule.Cleared, key.Subject, $"{key.Subject}: {key.Kind} has cleared")));
+                alerts.Add((key.Kind, Cleared(key)));
         }
 
         var merged = alerts.GroupBy(each => (each.Kind, each.Alert.Event), each => each.Alert).SelectMany(Merge);
@@ -127,11 +133,28 @@ internal sealed record ProblemHistory
     private static bool IsUnknown(Entry entry, Observations seen) =>
         entry.Last is { Kind.Scope: not ProblemScope.Guest, Node: { } node } && seen.Absences.ContainsKey(node);
 
-    private static string TextOf(Problem problem) => problem.Remedy is { } remedy
+    private static ProblemAlert Appeared(Problem problem) =>
+        new(problem.Kind.Alert.Event, problem.Subject, TextOf(problem))
+        {
+            Key = AlertKey(problem.Key),
+            Severity = problem.Kind.Severity,
+        };
+
+    private static ProblemAlert Cleared(ProblemKey key) =>
+        new(AlertRule.Cleared, key.Subject, $"{key.Subject}: {key.Kind} has cleared") { Key = AlertKey(key) };
+
+    // If an event announces the problem, the clearing needs that event's key.
+    private static string AlertKey(ProblemKey key)
+    {
+        var rule = ProblemKinds.Find(key.Kind)?.Alert;
+        return OwedAlert.KeyOf(rule is { IsSentElsewhere: true } ? rule.Event : rule?.Trigger ?? key.Kind, key.Subject);
+    }
+
+    public static string TextOf(Problem problem) => problem.Remedy is { } remedy
         ? $"{problem.Text.TrimEnd('.')}. Next: {remedy.Command} ({remedy.Why})"
         : problem.Text;
 
-    private static IEnumerable<ProblemAlert> Merge(IEnumerable<ProblemAlert> sameKind)
+    public static IEnumerable<ProblemAlert> Merge(IEnumerable<ProblemAlert> sameKind)
     {
         var alerts = sameKind.ToList();
         if (alerts.Count <= MaxSeparateAlerts)

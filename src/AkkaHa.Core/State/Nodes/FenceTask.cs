@@ -25,4 +25,7 @@ internal sealed record FenceTask(FenceAttempt Attempt, long DenialIndex)
     /// responded before.
     /// </summary>
     public bool IsResumed { get; init; }
+
+    /// <summary>Whether its watchdog proves it off anyway, so that failed devices need no operator.</summary>
+    public bool EndsByTime { get; init; }
 }

@@ -5,7 +5,7 @@ using AkkaHa.Protocol.Wire.Guests;
 
 namespace AkkaHa.Protocol.Wire.Operator;
 
-/// <summary>The wire form of the cluster status and of events.</summary>
+/// <summary>The wire form of the cluster status.</summary>
 internal static class OperatorMapping
 {
     public static ClusterStatusPb ToWire(this StatusReply status)
@@ -99,39 +99,4 @@ internal static class OperatorMapping
         Outages = [.. wire.Outages.Select(OutageMapping.Read)],
         Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],
     };
-
-    public static EventsRequestPb ToWire(this EventsRequest request)
-    {
-        var wire = new EventsRequestPb { Since = request.Since, Limit = request.Limit };
-        if (request.From is { } from)
-            wire.From = from.UtcTicks;
-        return wire;
-    }
-
-    public static EventsReplyPb ToWire(this EventsReply reply)
-    {
-        var wire = new EventsReplyPb();
-        wire.Events.AddRange(reply.Events.Select(e => new EventRecordPb
-        {
-            Sequence = e.Sequence,
-            AtUnixMicros = (e.At - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond,
-            Node = e.Node.Value,
-            Kind = e.Kind,
-            Subject = e.Subject,
-            Text = e.Text,
-            Epoch = e.Epoch.ToWire(),
-            By = e.By,
-        }));
-        return wire;
-    }
-
-    public static EventsReply FromWire(this EventsReplyPb wire) => new(
-    [
-        .. wire.Events.Select(e => new EventRecord(
-            e.Sequence, DateTimeOffset.UnixEpoch.AddTicks(e.AtUnixMicros * TimeSpan.TicksPerMicrosecond), ModelMapping.Node(e.Node),
-            e.Kind, e.Subject, e.Text, e.Epoch.FromWire())
-        {
-            By = e.By,
-        }),
-    ]);
 }

@@ -16,10 +16,13 @@ public sealed class ProblemHistoryTests
     public void A_lasting_problem_raises_one_alert_despite_text_changes_and_another_when_it_clears()
     {
         Assert.Empty(For(30, _down));
-        Assert.Equal([new("resource-waiting", "vm:1", _down.Text)], For(5, _down));
+        Assert.Equal(
+            [new("resource-waiting", "vm:1", _down.Text) { Key = "guest-down/vm:1", Severity = Severity.Critical }],
+            For(5, _down));
         Assert.Empty(For(10));
         Assert.Empty(For(600, _down with { Text = "another blocker" }));
-        Assert.Equal([new("problem-cleared", "vm:1", "vm:1: guest-down has cleared")], For(600));
+        Assert.Equal(
+            [new("problem-cleared", "vm:1", "vm:1: guest-down has cleared") { Key = "guest-down/vm:1" }], For(600));
     }
 
     [Fact]
