@@ -26,8 +26,8 @@ internal static class VerdictText
 
     public static IEnumerable<string> Gaps(IReadOnlyCollection<GuestVerdict> verdicts) =>
         from verdict in verdicts
-        where verdict.Gap is not null
-        group verdict by verdict.Gap!.Reason.NotCovered into same
+        from gap in verdict.Gaps
+        group verdict by gap.Reason.NotCovered into same
         select $"not covered{(same.Count() == verdicts.Count ? "" : $" for {Names(same)}")}: {same.Key}";
 
     /// <summary>One guest's verdict, with each answer and the age of its evidence.</summary>

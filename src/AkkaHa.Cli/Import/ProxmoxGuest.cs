@@ -82,6 +82,7 @@ internal static class ProxmoxGuest
             Failback = ours.Failback,
             MaxRestart = ours.MaxRestart,
             MaxRelocate = ours.MaxRelocate,
+            IsExemptFromBalancing = ours.IsExemptFromBalancing,
             Hardware = new GuestHardware
             {
                 Nics =

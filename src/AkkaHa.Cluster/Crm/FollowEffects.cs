@@ -128,7 +128,8 @@ internal sealed class FollowEffects(
     }
 
     private string Unusable(string cause) =>
-        $"{crm.Node.Self}, which is the CRM, cannot use /etc/pve: {cause.TrimEnd('.')}. See there: pvecm status";
+        $"{crm.Node.Self}, which is the CRM, cannot use /etc/pve: {cause.TrimEnd('.')}. If 'pvecm status' is better on "
+        + $"other nodes, move the CRM by running on {crm.Node.Self}: systemctl restart akkaha";
 
     private void Poll()
     {

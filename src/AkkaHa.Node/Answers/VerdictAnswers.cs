@@ -16,7 +16,9 @@ internal static class VerdictAnswers
             Displaces = verdict.Displaced.IsEmpty ? null : verdict.Displaced.ConvertAll(id => $"{id}"),
             State = verdict.State.Word(),
             Reason = (verdict.Objection ?? verdict.Gap)?.Reason.Name,
-            NotCovered = verdict.Gap?.Reason.NotCovered,
+            NotCovered = verdict.Gap is null
+                ? null
+                : string.Join(", and ", verdict.Gaps.Select(gap => gap.Reason.NotCovered)),
             EvidenceAgeSeconds = Seconds(verdict.OldestEvidence),
         };
 

@@ -1,6 +1,5 @@
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Proxmox;
 
 namespace AkkaHa.Cli.Tests.Import;
 
@@ -65,6 +64,36 @@ public sealed class ProxmoxHaTests
     [Fact]
     public void A_guest_without_HA_settings_gets_none() => Assert.Equal(HaSettings.None with { }, _nine.Of(ResourceId.Vm(200)));
 
+    [Fact]
+    public void Nodes_to_avoid_and_an_exemption_from_balancing_are_imported()
+    {
+        var settings = Ha(
+            resources: "vm: 100\n\tauto-rebalance 0\n",
+            rules: "node-affinity: rule\n\tresources vm:100\n\tnodes pve2\n\taffinity negative\n")
+                .Of(ResourceId.Vm(100));
+
+        Assert.True(settings is { IsExemptFromBalancing: true, Group: { Avoids: true, Nodes.Count: 1 } });
+    }
+
+    [Theory]
+    [InlineData("resources.cfg", "vm: 100\n\tpinned 1", "setting 'pinned 1'")]
+    [InlineData("resources.cfg", "vm: 100\n\tstate paused", "setting 'state paused'")]
+    [InlineData("resources.cfg", "ipaddr: 10.0.0.1", "entry 'ipaddr: 10.0.0.1'")]
+    [InlineData("groups.cfg", "group: web\n\tnodes pve1\n\tinvert", "setting 'invert 1'")]
+    [InlineData("rules.cfg", "resource-affinity: apart\n\tstrict 0", "setting 'strict 0'")]
+    [InlineData("rules.cfg", "node-affinity: near\n\taffinity weak", "setting 'affinity weak'")]
+    [InlineData("rules.cfg", "start-order: first", "entry 'start-order: first'")]
+    public void Unrecognized_input_is_refused(string file, string text, string named)
+    {
+        var directory = Directory.CreateTempSubdirectory("akkaha-ha");
+        File.WriteAllText(Path.Combine(directory.FullName, file), text);
+
+        var refusal = Record.Exception(() => ProxmoxHa.Read(directory.FullName));
+
+        directory.Delete(recursive: true);
+        Assert.Contains($"ha/{file} has the unknown {named}", refusal?.Message, StringComparison.Ordinal);
+    }
+
     private static ProxmoxHa Ha(string resources = "", string groups = "", string rules = "") =>
-        new(ProxmoxFile.Sections(resources.Split('\n')), ProxmoxFile.Sections(groups.Split('\n')), ProxmoxFile.Sections(rules.Split('\n')));
+        new(new(resources, groups, rules));
 }

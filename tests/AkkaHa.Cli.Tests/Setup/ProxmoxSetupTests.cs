@@ -1,4 +1,3 @@
-using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Cli.Import;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Model;
@@ -136,21 +135,6 @@ public sealed class ProxmoxSetupTests : IDisposable
             "akkaha.watchdog.proves-with-softdog = on #",
             (await File.ReadAllTextAsync(file)).Trim(),
             StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(false, "groupadd fast --nodes pve1:1,pve2:2 --restricted 1 --nofailback 0")]
-    [InlineData(true, "rules add node-affinity fast --resources vm:100 --nodes pve1:1,pve2:2 --strict 1")]
-    public void A_group_keeps_its_node_order_through_import_and_export(bool hasRules, string expected)
-    {
-        var ha = new ProxmoxHa([], ProxmoxFile.Sections(["group: fast", "\tnodes pve1,pve2:9", "\trestricted 1"]), []);
-        var group = ha.Groups.Single();
-        var guest = new ResourceDefinition(ResourceId.Vm(100), Guid.Empty, "", 1, 1, []) { Group = group.Name };
-
-        var commands = new ProxmoxHaExport(new([], [], []), hasRules, [guest]).Commands([group], []);
-
-        Assert.Equal("pve2, then pve1", GroupCommands.Order(group));
-        Assert.Contains(expected, commands.Select(words => string.Join(' ', words)));
     }
 
     [Theory]

@@ -1,7 +1,8 @@
-using AkkaHa.Cli.Import;
+using AkkaHa.Core.Decisions.Following;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox.Ha;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Proxmox;
@@ -23,11 +24,10 @@ internal sealed class UnlistedGuests
             return;
         }
 
-        var hasRules = File.Exists(steps.Host.Root + "/usr/share/perl5/PVE/HA/Rules.pm");
-        var ha = ProxmoxHa.Read(steps.Host.Etc + "/ha", view.Members.Select(node => new NodeName(node)));
-        var export = new ProxmoxHaExport(ha, hasRules, Guests.ConvertAll(guest => guest.Definition));
-        _commands = [.. export.Commands(known.Groups, known.Rules)];
-        Losses = [.. export.Losses(known.Groups, known.Rules)];
+        var folder = new HaFolder(steps.Host);
+        var present = ProxmoxHaManager.Complete(HaParser.Parse(folder.Read(), folder.Features()), view);
+        var (wanted, lost) = HaExport.OfIgnored(present, Guests, known.Groups, known.Rules);
+        (_commands, Losses) = ([.. new HaManagerCalls(present, wanted).All], lost);
         Policy = status.ShutdownPolicy == new ProxmoxSetup(steps.Host).ShutdownPolicy ? null : status.ShutdownPolicy;
     }
 

@@ -72,8 +72,47 @@ internal static class HaExport
         return config with { Rules = rules.ToImmutable() };
     }
 
+    /// <summary>
+    /// The configuration that also lists these guests, as ignored, with their groups and rules; and a phrase for each
+    /// setting that it cannot express.
+    /// </summary>
+    public static (HaConfig Config, List<string> Lost) OfIgnored(
+        HaConfig config, IEnumerable<ResourceRecord> guests, IEnumerable<ResourceGroup> groups,
+        IEnumerable<AffinityRule> rules)
+    {
+        var ignored = guests.ToImmutableSortedDictionary(g => g.Id, g => g with { Requested = RequestedState.Ignored });
+        var used = ignored.Values.Select(guest => guest.Definition.Group).ToHashSet();
+        var state = ClusterState.Empty with
+        {
+            Resources = ignored,
+            Groups = groups.Where(group => used.Contains(group.Name)).ToImmutableSortedDictionary(g => g.Name, g => g),
+            Affinity = RuleBook.Of(
+                from rule in rules
+                where rule.Resources.Overlaps(ignored.Keys)
+                let listed = config.Rules.GetValueOrDefault(new(HaConfig.NameOf(rule.Name.Value)))
+                select rule with { Resources = rule.Resources.Union(listed?.Resources ?? []) }),
+        };
+        var wanted = Of(config, ClusterState.Empty, state);
+        List<string> lost =
+        [
+            .. from rule in state.Affinity
+               where !wanted.Rules.ContainsKey(new(HaConfig.NameOf(rule.Name.Value)))
+               select $"the rule {rule.Name}, because {Rejection(wanted, rule)}",
+            .. from each in state.Groups.Values
+               where !CanExpress(config, each)
+               select $"the group {each.Name}, because this Proxmox cannot avoid nodes",
+            .. from guest in ignored.Values
+               where guest.Definition.Health is not null
+               select $"the health check of {guest.Id}",
+            .. from guest in ignored.Values
+               where guest.Definition.BootOrder is not null || !guest.Definition.After.IsEmpty
+               select $"the start order of {guest.Id}",
+        ];
+        return (wanted, lost);
+    }
+
     /// <summary>Why the platform cannot have an affinity rule. These are the checks of ha-manager 5.2.</summary>
-    public static string? Rejection(HaConfig config, AffinityRule rule)
+    private static string? Rejection(HaConfig config, AffinityRule rule)
     {
         if (!config.UsesRules)
             return "Proxmox has groups here, and no rules";

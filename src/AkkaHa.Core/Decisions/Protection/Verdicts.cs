@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Protection;
@@ -162,8 +163,10 @@ internal sealed class Verdicts(
         var age = seen.ReportAge(host);
         if (answers.Changes.Count > 0 && answers.Changes[$"{guest.Id}"].FirstOrDefault() is { } change)
             return new(Reasons.NotReplicated, age, change.Text);
-        return FreshReport(host) is null
-            ? new(Reasons.HostSilent, age, $"{host} has no recent report")
+        if (FreshReport(host) is null)
+            return new(Reasons.HostSilent, age, $"{host} has no recent report");
+        return guest.Definition.Driver is { AcceptsDataLoss: true }
+            ? new(Reasons.ReplicaLags, age, ReplicaLag.Describe(guest, seen) ?? "")
             : new(Reasons.Replicated, age);
     }
 

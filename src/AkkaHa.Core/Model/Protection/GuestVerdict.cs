@@ -73,8 +73,10 @@ internal sealed record GuestVerdict(ResourceId Id, NodeName? Host, ImmutableArra
     /// <summary>Why it is not protected; otherwise empty.</summary>
     public string Problem => Objection?.Text ?? "";
 
-    /// <summary>The answer that names a failure which a protected guest would not survive, if any.</summary>
-    public Answer? Gap => Objection is null ? Answers.FirstOrDefault(a => a.Reason.NotCovered is not null) : null;
+    /// <summary>The answers that name a failure which a protected guest would not survive, or a loss.</summary>
+    public IEnumerable<Answer> Gaps => Objection is null ? Answers.Where(a => a.Reason.NotCovered is not null) : [];
+
+    public Answer? Gap => Gaps.FirstOrDefault();
 
     public TimeSpan? OldestEvidence => Answers.Max(answer => answer.Age);
 
@@ -84,8 +86,8 @@ internal sealed record GuestVerdict(ResourceId Id, NodeName? Host, ImmutableArra
     /// <summary>The same verdict with only the answers that decide it, since a status has thousands.</summary>
     public GuestVerdict Brief()
     {
-        var (deciding, oldest) = (Objection ?? Gap, Answers.MaxBy(answer => answer.Age));
-        return this with { Answers = Answers.RemoveAll(answer => answer != deciding && answer != oldest) };
+        var kept = Gaps.Append(Objection).Append(Answers.MaxBy(answer => answer.Age)).ToList();
+        return this with { Answers = Answers.RemoveAll(answer => !kept.Contains(answer)) };
     }
 
     private Answer? First(ProtectionState state)

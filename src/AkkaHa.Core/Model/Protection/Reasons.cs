@@ -8,7 +8,9 @@ namespace AkkaHa.Core.Model.Protection;
 /// <summary>A possible answer to a question. Its name is part of the API.</summary>
 internal sealed record Reason(string Name, Question Question, ProtectionState State, string Meaning)
 {
-    /// <summary>The failure after which the guest would not come back by itself, although it is protected.</summary>
+    /// <summary>
+    /// The failure that the guest would not survive, or what it would lose, although it is protected.
+    /// </summary>
     public string? NotCovered { get; init; }
 
     /// <summary>The problems that report its cause. While none is listed, the verdict raises its own.</summary>
@@ -146,6 +148,12 @@ internal static class Reasons
 
     public static Reason Replicated { get; } =
         Add(new("replicated", Identity, Protected, "its host reports no change that is not replicated"));
+
+    public static Reason ReplicaLags { get; } =
+        Add(new("replica-lags", Identity, Protected, "it restarts from a replica of its disks")
+        {
+            NotCovered = "the writes since the last replication",
+        });
 
     public static Reason HostSilent { get; } =
         Add(new("host-silent", Identity, Unknown, "the host has no recent report"), ProblemKinds.NodeDown);

@@ -68,9 +68,15 @@ internal sealed class ProxmoxDefinitions(
     public async Task FetchAsync(ResourceId id, CancellationToken cancellationToken)
     {
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        if (view.IsElsewhere(id) && view.Guests[id] is { Lock: null } config && view.Online.ContainsKey(config.Node)
-            && await mover.MigrateAsync(config, view, cancellationToken).ConfigureAwait(false)
-                is { Verdict: not StartVerdict.Waiting } failed)
+        if (!view.IsElsewhere(id) || view.Guests[id] is not { Lock: null } config)
+            return;
+        // A replica lacks the newest writes, so only a start is worth taking it.
+        var isLeftBehind = ConfigRoutes.StateOf(config.Node, mover.Evidence) is HostState.Off or HostState.GuestsGone
+            && new GuestSummary(config, view).Datasets.Count == 0;
+        var outcome = view.Online.ContainsKey(config.Node)
+            ? await mover.MigrateAsync(config, view, cancellationToken).ConfigureAwait(false)
+            : isLeftBehind ? await mover.TakeAsync(config, view, cancellationToken).ConfigureAwait(false) : null;
+        if (outcome is { Verdict: not StartVerdict.Waiting } failed)
             throw new IOException(failed.Detail);
     }
 
@@ -160,7 +166,11 @@ internal sealed class ProxmoxDefinitions(
     {
         if (!view.IsQuorate || config is null or { IsBeingCreated: true })
             return null;
-        var guest = new GuestSummary(config, view).Describe(source, committed.Driver is { AcceptsDataLoss: true });
+        var summary = new GuestSummary(config, view);
+        // Under Proxmox's HA, a replication job accepts the loss of the last writes.
+        var acceptsDataLoss =
+            view.HasGoneIn ? summary.Datasets.Count > 0 : committed.Driver is { AcceptsDataLoss: true };
+        var guest = summary.Describe(source, acceptsDataLoss);
         var hasProxmoxName = committed.Name == committed.Driver?.Platform?.Name;
         return committed.WithGuest(guest) with { Name = hasProxmoxName ? guest.Name : committed.Name };
     }
@@ -191,7 +201,8 @@ internal sealed class ProxmoxDefinitions(
         if (summary.Datasets.Count > 0)
             changes.Add("A failover loses what was written since its last replication.");
         var awaitsSwitch = view.IsHaManaged(id) && !view.HasGoneIn;
-        var exemption = awaitsSwitch ? new("ha-manager manages it.")
+        var exemption = view.IsHaManaged(id) ? new("ha-manager manages it.")
+            : view.HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id)) ? new("It is 'ignored' in ha-manager.")
             : ProxmoxExemptions.Of(config.Keys) is { } lasting ? lasting
             : IsIdle(config, view) ? null
             : new("Proxmox is working on it, as during a clone, backup or restore.");

@@ -38,7 +38,7 @@ internal interface ISharedDefinitions : IDefinitionStore
     /// <summary>Whether a polled status still holds. It may be older than the committed state.</summary>
     Task<bool> IsCurrentAsync(ResourceId id, PlatformStatus status, CancellationToken cancellationToken);
 
-    /// <summary>Moves a stopped guest to this node, if its present node is available.</summary>
+    /// <summary>Moves a stopped guest to this node, if its present node is available or proven off.</summary>
     Task FetchAsync(ResourceId id, CancellationToken cancellationToken);
 
     /// <summary>What a guest has lost in a failover to this node's replica. Each loss is returned once.</summary>

@@ -53,7 +53,7 @@ public sealed class SwitchTests : IToolRunner, IDisposable
         [
             "none: akkaha proxmox watchdog --inherit",
             "none: maintenance b",
-            "none: ha-manager add vm:101 --state ignored --max_restart 1 --max_relocate 1",
+            "none: ha-manager add vm:101 --state ignored",
             "none: pvesh set /cluster/options --ha shutdown_policy=migrate",
             "none: qm set 101 --tags 'web'",
             "none: systemctl stop pve-ha-lrm",

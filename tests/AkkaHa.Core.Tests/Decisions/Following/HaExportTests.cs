@@ -75,6 +75,35 @@ public sealed class HaExportTests : FollowedCluster
         Assert.Contains("--on-shutdown", HaExport.Refusal(Config, before, Cluster.State), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("ranked -", AffinityKind.Apart, "several priorities (ranked)")]
+    [InlineData("ranked -", AffinityKind.Together, "several priorities (ranked)")]
+    [InlineData("pair single", AffinityKind.Together, "different groups")]
+    [InlineData("single single", AffinityKind.Apart, "a node for each")]
+    [InlineData("- - - -", AffinityKind.Apart, "a node for each")]
+    [InlineData("pair pair -", AffinityKind.Apart, null)]
+    [InlineData("pair pair -", AffinityKind.Together, null)]
+    internal void A_rule_that_Proxmox_rejects_is_listed_and_left_out(
+        string groupOfEach, AffinityKind kind, string? reason)
+    {
+        ResourceGroup[] groups =
+        [
+            Cluster.Group("ranked", (1, 0), (2, 1)), Cluster.Group("pair", (1, 0), (2, 0)),
+            Cluster.Group("single", (1, 0)),
+        ];
+        var guests = groupOfEach.Split(' ').Select((group, at) => Cluster[100] with
+        {
+            Definition = Guests[Cluster.Vm(100 + at)].Describe() with { Group = group == "-" ? null : new(group) },
+        }).ToList();
+        AffinityRule[] rules = [new(new("rule"), kind, Strict: true, [.. guests.Select(guest => guest.Id)])];
+
+        var (config, lost) = HaExport.OfIgnored(Config, guests, groups, rules);
+
+        Assert.All(guests, guest => Assert.Equal(ListedState.Ignored, config.Guests[guest.Id].State));
+        Assert.Equal((reason is null, reason is null), (!config.Rules.IsEmpty, lost.Count == 0));
+        Assert.All(lost, loss => Assert.Contains(reason!, loss, StringComparison.Ordinal));
+    }
+
     private void Write(LogCommand command)
     {
         var before = Cluster.State;

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Placement;
@@ -29,6 +30,20 @@ public sealed class ReplicaTests
         _cluster.Kill(1);
 
         Assert.Equal(node, _cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void The_verdict_says_which_writes_a_failover_loses()
+    {
+        Replicate(10, 5, rpo: null);
+
+        var identity = Assert.Single(_cluster.Verdicts()).Answers[^1];
+
+        Assert.Equal(Reasons.ReplicaLags, identity.Reason);
+        Assert.Contains("on pve3", identity.Text, StringComparison.Ordinal);
+        Answer[] gaps = [new(Reasons.WatchdogOnly, null), identity with { Age = null }];
+        var verdict = new GuestVerdict(Cluster.Vm(1), null, [new(Reasons.Armed, TimeSpan.Zero), .. gaps]);
+        Assert.Equal(gaps, verdict.Brief().Gaps);
     }
 
     [Fact]

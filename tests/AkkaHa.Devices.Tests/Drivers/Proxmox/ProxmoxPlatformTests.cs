@@ -31,6 +31,36 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Fact]
+    public async Task A_stopped_guest_is_fetched_from_a_node_that_is_proven_off_unless_it_would_lose_writes()
+    {
+        await Fail("a", HostState.Unproven);
+        // This also renews the driver's view.
+        Assert.Empty(await _b.Driver.FindAsync(new HashSet<Guid>()));
+        await _b.Platform.FetchAsync(_vm, default);
+        Assert.Equal("a", Config(_vm).Node);
+
+        await Fail("a", HostState.Off);
+        await _b.Platform.FetchAsync(_ct, default);
+        await _b.Platform.FetchAsync(_vm, default);
+
+        await Until(() => Config(_vm).Node == "b");
+        Assert.Equal("a", Config(_ct).Node);
+    }
+
+    [Fact]
+    public async Task Under_the_HA_of_Proxmox_a_replica_is_accepted_and_an_ignored_guest_is_not_added_automatically()
+    {
+        _folder.Write("a/etc/pve/ha/resources.cfg", "vm: 100\n\tstate ignored\n");
+        new HaLocks(_a.Host).PinManager();
+
+        var found = (await _a.Driver.FindAsync(new HashSet<Guid>())).ToDictionary(guest => guest.Definition.Id);
+        var before = found[_ct].Definition with { Driver = found[_ct].Definition.Driver! with { Content = "" } };
+
+        Assert.Contains("ignored", found[_vm].Exemption, StringComparison.Ordinal);
+        Assert.True(await _a.Platform.ReadAsync(before, false, default) is { Driver.AcceptsDataLoss: true });
+    }
+
+    [Fact]
     public async Task A_running_container_counts_as_unmanaged_unless_HA_has_it()
     {
         Assert.True((await _a.Start(StandInNode.Container)).Runs);

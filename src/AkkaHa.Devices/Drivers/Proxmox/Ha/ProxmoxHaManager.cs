@@ -128,7 +128,8 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
     {
         var node = new NodeName(config.Node);
         return new(
-            node, Describe) { UnsettledBy = config.IsBeingCreated || config.Lock == "migrate" ? config.Lock : null };
+            node, Describe)
+        { UnsettledBy = config.IsBeingCreated || config.Lock == "migrate" ? config.Lock : null };
 
         ResourceDefinition Describe()
         {
