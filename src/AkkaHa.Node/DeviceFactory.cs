@@ -219,7 +219,11 @@ internal sealed class DeviceFactory(
         if (!alerts.Command.IsEmpty)
             channels["command"] = new AlertCommand(alerts.Command, alerts.Events, alerts.Timeout, tools);
         if (alerts.Mail is { } recipients)
-            channels["mail"] = new AlertMail(recipients, alerts.Events, alerts.Timeout, tools);
+        {
+            var server = alerts.Smtp is { } smtp ? new AlertSmtp(smtp, alerts.Timeout, time) : null;
+            channels["mail"] = new AlertMail(recipients, alerts.Events, alerts.Timeout, tools) { Server = server };
+        }
+
         if (alerts.WebHook is { } address)
             channels["web-hook"] = new AlertWebHook(address, alerts.Events, alerts.Timeout);
         return channels;

@@ -3,6 +3,7 @@ using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
@@ -28,6 +29,7 @@ internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IT
             DirectoryCheck.Problem("akkaha.data-directory", settings.DataDirectory),
             .. await AddressCheck.ProblemsAsync(settings).ConfigureAwait(false),
             .. ApiCheck.Problems(settings),
+            SmtpPassword(),
             Fencing(),
         ];
         problems.AddRange(CertificateProblems());
@@ -59,7 +61,8 @@ internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IT
         IEnumerable<string?> ofHypervisor = RunsGuests
             ? [Memory(), Accelerator(), ErrorOf(() => settings.Network.MigrationHost(settings.Self)), .. Programs()]
             : [];
-        return ofHypervisor.Append(Guests()).Append(MissingWatchdog()).OfType<string>().Concat(CertificateProblems());
+        return ofHypervisor.Concat([Guests(), MissingWatchdog(), SmtpPassword()]).OfType<string>()
+            .Concat(CertificateProblems());
     }
 
     /// <summary>A message that names the nodes without fencing; null if there are none.</summary>
@@ -139,7 +142,7 @@ internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IT
         var uses = new List<(string Key, string? Program)>
         {
             ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()),
-            ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail),
+            ("akkaha.alerts.mail", settings.Alerts is { Mail: not null, Smtp: null } ? AlertMail.Sendmail : null),
         };
         uses.InsertRange(0, settings.Drivers.Select(d => ("akkaha.hypervisor", d.Program(settings.ForDrivers))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
@@ -150,6 +153,11 @@ internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IT
         return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u =>
             $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");
     }
+
+    private string? SmtpPassword() =>
+        settings.Alerts?.Smtp?.Login is var (_, file) && SecretFile.Problem(file) is { } problem
+            ? $"akkaha.alerts.smtp.password-file cannot be used: {problem}."
+            : null;
 
     private string? Accelerator() =>
         settings.Accelerator == "kvm" && !HostFacts.HasKvm

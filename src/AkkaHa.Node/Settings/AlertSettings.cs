@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Devices.Events;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Settings;
@@ -11,6 +12,9 @@ internal sealed record AlertSettings(ImmutableList<string> Command, ImmutableSor
 {
     /// <summary>The mail recipients; null for none.</summary>
     public string? Mail { get; init; }
+
+    /// <summary>The server for that mail; null for the host's sendmail.</summary>
+    public SmtpSettings? Smtp { get; init; }
 
     /// <summary>The webhook that receives each alert; null for none.</summary>
     public Uri? WebHook { get; init; }
@@ -38,6 +42,7 @@ internal sealed record AlertSettings(ImmutableList<string> Command, ImmutableSor
         {
             Mail = mail,
             Cluster = section.TextOrNone("cluster"),
+            Smtp = SmtpSettingsReader.Read(section, mail),
             WebHook = section.TextOrNone("web-hook") is not { } hook ? null
                 : Uri.TryCreate(hook, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address
                 : throw section.Wrong("web-hook", "is not a URL; expected one that begins with https:// or http://"),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
@@ -21,6 +22,8 @@ internal static class AlertsCommand
     private static async Task<int> Test(FileInfo config)
     {
         var (settings, time) = (SettingsReader.ReadFile(config.FullName), SystemClock.Instance);
+        if (settings.Alerts?.Smtp is not null && !RuntimeFeature.IsDynamicCodeSupported)
+            throw new DotNetNeededException();
         var channels = new DeviceFactory(time, new ToolRunner(time)).AlertChannels(settings);
         if (channels.Count == 0)
         {
