@@ -24,6 +24,7 @@ public sealed class ApiService : BackgroundService
     private readonly NodeGateway _node;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private readonly TaskCompletionSource _answering = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the service for the node that <c>AddAkkaHa</c> has added to the host.</summary>
     public ApiService(IServiceProvider services)
@@ -39,13 +40,14 @@ public sealed class ApiService : BackgroundService
         _log = node.RecentLog.Beside(loggers, time).CreateLogger<ApiService>();
     }
 
+    /// <summary>Completes once the node answers commands, on each listener that can be served.</summary>
+    internal Task Answering => _answering.Task;
+
     /// <inheritdoc />
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var api = _settings.Api;
         var peers = new LiveList<PeerSettings>(() => (_node.Reloaded ?? _settings).Nodes.Values);
-        if (api is { Socket: null, Listen: null })
-            return;
         try
         {
             var site = api is { Certificate: { } files, Listen: not null }
@@ -67,6 +69,7 @@ public sealed class ApiService : BackgroundService
                 : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(
                     endpoint, certificate, api.Users, peers, gateway, _time, stoppingToken, site))
                     .ConfigureAwait(false);
+            _answering.SetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, _time, stoppingToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

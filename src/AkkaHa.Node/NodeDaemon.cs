@@ -37,6 +37,7 @@ internal sealed class NodeDaemon
 
     // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
     private readonly Lazy<DataOptionsSetup> _journal;
+    private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeStages? _stages;
 
     /// <summary>Creates a node. Nothing starts before <see cref="RunAsync"/>.</summary>
@@ -61,6 +62,9 @@ internal sealed class NodeDaemon
     /// <summary>The entry point to the node for other code in this process.</summary>
     public NodeGateway Gateway { get; } = new();
 
+    /// <summary>Completes once a removed or uninstalled node has nothing left to do. It answers no command.</summary>
+    public Task Idle => _idle.Task;
+
     private NodeSettings Settings => _stages?.Settings ?? _initial;
 
     /// <summary>Whether no resource of the node can outlive its process.</summary>
@@ -76,8 +80,10 @@ internal sealed class NodeDaemon
         var uninstall = new HostUninstall(Settings, Gateway, _devices.Tools, _time, _log.Warn);
         if (!uninstall.IsDone)
             await RunNodeAsync(uninstall, stop).ConfigureAwait(false);
-        if (uninstall.IsDone)
-            await uninstall.FinishAsync(stop).ConfigureAwait(false);
+        if (!uninstall.IsDone)
+            return;
+        _idle.TrySetResult();
+        await uninstall.FinishAsync(stop).ConfigureAwait(false);
     }
 
     private async Task RunNodeAsync(HostUninstall uninstall, CancellationToken stop)
@@ -98,6 +104,7 @@ internal sealed class NodeDaemon
             // If the process exited, systemd would keep restarting it.
             _log.Warn($"{Settings.Node} was removed from the cluster, and stays idle while {config.RemovalMarker} "
                 + "exists. Run: systemctl disable --now akkaha");
+            _idle.TrySetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

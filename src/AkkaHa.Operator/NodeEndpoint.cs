@@ -17,6 +17,12 @@ internal sealed record NodeEndpoint(string Host, int Port)
     /// <summary>The Unix socket of its API, if it is on this host. It is much faster than remoting.</summary>
     public string? Socket { get; init; }
 
+    /// <summary>Its data directory, if its own settings were read.</summary>
+    public string? DataDirectory { get; init; }
+
+    /// <summary>Whether those settings are the ones that the systemd unit runs.</summary>
+    public bool IsInstalled { get; init; }
+
     /// <summary>Names and addresses of the cluster's nodes, as far as they are known.</summary>
     public ImmutableList<string> Nodes { get; init; } = [Host];
 
@@ -54,6 +60,8 @@ internal sealed record NodeEndpoint(string Host, int Port)
         Tls = settings.Tls,
         Nodes = [.. settings.Nodes.Values.SelectMany(n => n.Names)],
         Socket = node.Name == settings.Node ? settings.Socket : null,
+        DataDirectory = node.Name == settings.Node ? settings.DataDirectory : null,
+        IsInstalled = settings.File == NodeOption.DefaultFile,
     };
 
     public static NodeEndpoint Of(string socket) => new("", 0) { Socket = socket };

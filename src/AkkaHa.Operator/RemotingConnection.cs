@@ -36,10 +36,20 @@ internal sealed class RemotingConnection : IGatewayConnection
         _system = ActorSystem.Create("akkaha-operator", config);
     }
 
-    public Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout) =>
-        _actual.TryGetValue((node.Host, node.Port), out var actual)
-            ? Ask(actual, message, timeout, mayRedirect: false)
-            : Ask(node, message, timeout, mayRedirect: true);
+    public async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout)
+    {
+        try
+        {
+            var actual = _actual.GetValueOrDefault((node.Host, node.Port));
+            return await Ask(actual ?? node, message, timeout, mayRedirect: actual is null).ConfigureAwait(false);
+        }
+        catch (OperatorException)
+        {
+            if (await LocalDaemon.StateAsync(node).ConfigureAwait(false) is { } state)
+                throw new OperatorException(state);
+            throw;
+        }
+    }
 
     private async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout, bool mayRedirect)
     {

@@ -22,13 +22,16 @@ internal static class NodeRun
     /// <summary>Runs the node until it is stopped. Its guests keep running.</summary>
     public static async Task<int> Run(FileInfo config, CancellationToken stop)
     {
+        var notifyWhen = ReadyNotice.Take();
         var settings = SettingsReader.ReadFile(config.FullName);
         var time = SystemClock.Instance;
         var devices = new DeviceFactory(time, new ToolRunner(time), CompanionProgram.Lab.CommandLine("embedded-guest", "--"),
             [.. SelfCommand.Current(), HiddenCommands.WatchdogFeederName, "--"]);
         using var loggers = DaemonLogging.Create();
         var daemon = new NodeDaemon(settings, devices, time, loggers);
-        using var host = Build(daemon, new ApiService(settings, daemon.Gateway, time, loggers));
+        var api = new ApiService(settings, daemon.Gateway, time, loggers);
+        using var host = Build(daemon, api);
+        _ = notifyWhen(Task.WhenAny(api.Answering, daemon.Idle));
         var service = host.Services.GetRequiredService<NodeService>();
         await host.StartAsync(stop).ConfigureAwait(false);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -22,7 +22,6 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     public const string Service = "systemctl enable --now akkaha";
 
     private static readonly TimeSpan _formTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan _startTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(2);
 
     public static bool HasSystemd => Directory.Exists("/run/systemd/system");
@@ -34,8 +33,6 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     {
         var settings = SettingsReader.ReadFile(file);
         var runs = starts && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
-        if (runs)
-            await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
         if (isComplete && TakeOverCommand(settings) is [_, ..] takeOver)
             await Akkaha(stop, [.. takeOver, "--config", file]).ConfigureAwait(false);
@@ -135,14 +132,6 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var hasWatchdogs = FailureOutlook.HasProvingWatchdog(settings);
         return settings.Nodes.Values.LastOrDefault(node =>
             !node.IsArbiter && node.Name != settings.Node && (hasWatchdogs || settings.FenceLevels.ContainsKey(node.Name)))?.Name;
-    }
-
-    // systemctl returns before the daemon listens, and the checks would then report it as down.
-    private async Task WaitForDaemon(NodeSettings settings, CancellationToken stop)
-    {
-        var began = time.GetTimestamp();
-        while (time.GetElapsedTime(began) < _startTimeout && !await Listens(settings.Self, stop).ConfigureAwait(false))
-            await Task.Delay(TimeSpan.FromMilliseconds(200), time, stop).ConfigureAwait(false);
     }
 
     /// <summary>

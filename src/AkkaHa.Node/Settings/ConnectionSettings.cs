@@ -11,8 +11,18 @@ namespace AkkaHa.Node.Settings;
 internal sealed record ConnectionSettings(
     NodeName Node, ImmutableSortedDictionary<NodeName, PeerSettings> Nodes, TlsSettings? Tls, string? Socket)
 {
+    /// <summary>The file that they were read from.</summary>
+    public string? File { get; init; }
+
+    /// <summary>Null in a file that only serves commands.</summary>
+    public string? DataDirectory { get; init; }
+
     public static ConnectionSettings Of(NodeSettings settings) =>
-        new(settings.Node, settings.Nodes, settings.Tls, settings.Api.Socket);
+        new(settings.Node, settings.Nodes, settings.Tls, settings.Api.Socket)
+        {
+            File = settings.File,
+            DataDirectory = settings.DataDirectory,
+        };
 
     /// <summary>Ignores all other sections. They may name types that only an embedding program knows.</summary>
     /// <exception cref="SettingsException">The file cannot be read, or these settings are invalid.</exception>
@@ -28,6 +38,7 @@ internal sealed record ConnectionSettings(
         // A misspelled key would silently fall back to its default, such as the socket of another daemon.
         tlsSection.RefuseUnknown();
         apiSection.RefuseUnknown();
-        return new ConnectionSettings(node, nodes, tls, socket);
+        var data = root.Has("data-directory") ? root.TextOrNone("data-directory") : null;
+        return new ConnectionSettings(node, nodes, tls, socket) { File = path, DataDirectory = data };
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
@@ -120,6 +121,18 @@ internal static class MaintenanceCommands
                 + $"and repeat: akkaha node replace {node}");
     }
 
+    /// <summary>What switching a host off would do to the quorum; null if a spare vote would be left.</summary>
+    internal static string? VoteWarning(QuorumStatus status, NodeName host)
+    {
+        var left = status.Voters.Where(voter => voter.IsHeard && voter.Node != host).Select(v => v.Node).ToList();
+        var needed = Majorities.Of(status.Voters.Count);
+        return left.Count > needed || !status.Voters.Exists(voter => voter.Node == host) ? null
+            : left.Count == needed
+                ? $"Warning: switching {host} off leaves no spare vote. "
+                    + $"If {string.Join(" or ", left)} fails meanwhile, the cluster loses quorum."
+            : $"Warning: switching {host} off loses quorum. First see: akkaha quorum status";
+    }
+
     public static Command Policy()
     {
         var policy = new Argument<string>("policy") { Description = "conditional, freeze, failover or migrate." };
@@ -168,6 +181,13 @@ internal static class MaintenanceCommands
             {
                 await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
                 var waitSeconds = parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? DefaultWaitSeconds : null);
+                if (drained is { } host)
+                {
+                    var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
+                    if (VoteWarning(quorum, host) is { } warning)
+                        await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+                }
+
                 if (drained is { } draining && waitSeconds is { } seconds)
                     await UntilEmpty(client, endpoint, draining, TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
                 return ExitCodes.Ok;

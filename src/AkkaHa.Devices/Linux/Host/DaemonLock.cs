@@ -37,6 +37,13 @@ internal sealed class DaemonLock : IDisposable
         return FileLock.IsTaken(file.SafeFileHandle);
     });
 
+    /// <summary>Whether it is known that no daemon runs. A user who cannot read the directory does not know.</summary>
+    public static bool IsFree(string dataDirectory) => BestEffort.Read(() =>
+    {
+        using var file = new FileStream(FileIn(dataDirectory), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        return !FileLock.IsTaken(file.SafeFileHandle);
+    });
+
     public void Dispose() => _file.Dispose();
 
     private static string FileIn(string dataDirectory) => Path.Combine(dataDirectory, "daemon.lock");
