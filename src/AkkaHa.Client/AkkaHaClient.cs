@@ -142,6 +142,10 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/relocate", move, stop);
 
     /// <inheritdoc />
+    public Task<Committed> RestartAsync(string id, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/restart", stop);
+
+    /// <inheritdoc />
     public Task<Committed> ClearAsync(string id, CancellationToken stop = default) =>
         Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/clear", stop);
 

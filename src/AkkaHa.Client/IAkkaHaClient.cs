@@ -46,6 +46,9 @@ public interface IAkkaHaClient
     /// <summary>Stops a resource and starts it on another node.</summary>
     Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default);
 
+    /// <summary>Shuts a running guest down, and starts it again on the same node if that can run it.</summary>
+    Task<Committed> RestartAsync(string id, CancellationToken stop = default) => throw new NotSupportedException();
+
     /// <summary>Clears the error state of a resource.</summary>
     Task<Committed> ClearAsync(string id, CancellationToken stop = default);
 

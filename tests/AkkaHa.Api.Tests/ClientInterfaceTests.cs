@@ -41,6 +41,7 @@ public sealed class ClientInterfaceTests
             await client.StartRollingAsync(new() { Nodes = ["pve1"], Command = "upgrade", TimeoutSeconds = 9 }),
             await client.GetRollingAsync(),
             await client.StopRollingAsync(),
+            await client.RestartAsync("vm:100"),
             await client.GetShutdownAsync(),
             await client.PlanShutdownAsync(new(60, PowerOff: true)),
             await client.BeginShutdownAsync(new()),

@@ -474,6 +474,7 @@ internal static class Samples
         new LeaveStorage(_vm, "nfs", null),
         new LeaveStorage(_vm, "nfs", null) { AreWritesFailing = true },
         new WithdrawStop(_vm),
+        new RestartResource(_vm),
         new DismissRolling(),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },
         new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true },

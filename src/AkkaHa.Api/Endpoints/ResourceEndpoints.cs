@@ -54,6 +54,9 @@ internal static class ResourceEndpoints
         resources.MapPost("/{id}/relocate", (HttpContext http, string id, Move move, CancellationToken stop) =>
                 client(http).RelocateAsync(id, move, stop))
             .WithName("relocateResource").WithSummary("Stop a guest, and start it on another node.");
+        resources.MapPost("/{id}/restart", (HttpContext http, string id, CancellationToken stop) =>
+                client(http).RestartAsync(id, stop))
+            .WithName("restartResource").WithSummary("Shut a running guest down, and start it again.");
         resources.MapPost("/{id}/clear", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ClearAsync(id, stop))
             .WithName("clearResource").WithSummary("Clear a resource's error state.");

@@ -29,7 +29,7 @@ internal static class CommandGroups
         ("Manage guests",
         [
             new("add, remove", "Make a guest highly available, or stop managing it."),
-            new("start, stop", "Start or stop a guest, and keep it so."),
+            new("start, stop, restart", "Start or stop a guest and keep it so, or restart it."),
             new("resource, set", "Show or change a guest's configuration."),
             new("migrate, relocate", "Move a guest to another node, live or with a restart."),
             new("prefer, group, affinity", "Choose where guests run, and with which others."),

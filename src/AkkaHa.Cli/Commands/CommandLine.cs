@@ -78,6 +78,7 @@ internal static class CommandLine
             ImportCommand.Create(),
             ResourceCommands.Start(),
             ResourceCommands.Stop(),
+            ResourceCommands.Restart(),
             ResourceCommands.Set(),
             PreferCommand.Create(),
             ResourceCommands.Remove(),

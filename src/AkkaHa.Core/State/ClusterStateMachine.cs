@@ -67,6 +67,7 @@ internal static class ClusterStateMachine
             ConfirmHealthy c => RecoveryTransitions.Apply(state, c),
             OrderStop c => ResourceTransitions.Apply(state, entry, c),
             WithdrawStop c => c.Apply(state, entry),
+            RestartResource c => c.Apply(state, entry),
             DismissRolling => DismissRolling.Apply(state),
             ReleaseGuest c => Releases.Apply(state, entry, c),
             ReleaseUnheard c => Releases.Apply(state, entry, c),

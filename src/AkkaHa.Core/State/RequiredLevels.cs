@@ -27,6 +27,7 @@ internal static class RequiredLevels
         NoteAlert or { ProposedAt: not null } => FeatureLevel.Release06,
 
         StopDaemon => FeatureLevel.Release06,
+        RestartResource => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 
         NoteFollowed => FeatureLevel.Release06,

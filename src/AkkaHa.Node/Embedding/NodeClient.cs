@@ -7,6 +7,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
@@ -103,6 +104,9 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop) =>
         SubmitAsync(() => Moving(id, move, MoveKind.Relocate), move.Force, stop);
+
+    public Task<Committed> RestartAsync(string id, CancellationToken stop) =>
+        SubmitAsync(() => new RestartResource(ResourceId.Parse(id)), stop);
 
     public Task<Committed> ClearAsync(string id, CancellationToken stop) =>
         SubmitAsync(() => new ClearError(ResourceId.Parse(id)), stop);

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -24,6 +25,7 @@ internal sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAcce
     {
         _ when !Submissions.IsOperatorCommand(Command) => null,
         SetRequested or ClearError or MoveResource or Thaw or StopDrill or MuteProblems => Access.Operate,
+        RestartResource => Access.Operate,
         SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopRolling => Access.Operate,
         _ => Access.Administer,
     };

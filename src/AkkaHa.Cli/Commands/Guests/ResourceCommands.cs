@@ -4,6 +4,7 @@ using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands.Guests;
@@ -115,6 +116,24 @@ internal static class ResourceCommands
     public static Command Stop() => Request(
         "stop", "Shut a guest down, and keep it stopped.", RequestedState.Stopped, null,
         new("--within") { Description = "The shutdown timeout. 0s kills the guest." });
+
+    public static Command Restart()
+    {
+        var (id, wait) = (Id(), new WaitOption());
+        const string Description = "Shut a running guest down, and start it again. This applies changed hardware.";
+        var command = OperatorCommand.Create("restart", Description, [id], [], parsed =>
+        {
+            var (restart, waiting) = (new RestartResource(Input.Resource(parsed.GetValue(id)!)), wait.Read(parsed));
+            return async (client, endpoint, stop) =>
+            {
+                await OperatorCommand.Commit(client, endpoint, restart).ConfigureAwait(false);
+                return await WaitOption.Until(waiting, client, endpoint, restart.Id, RequestedState.Started, stop)
+                    .ConfigureAwait(false);
+            };
+        });
+        wait.AddTo(command);
+        return command;
+    }
 
     public static Command Remove()
     {

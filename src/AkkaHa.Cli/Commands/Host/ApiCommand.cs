@@ -14,6 +14,8 @@ namespace AkkaHa.Cli.Commands.Host;
 /// <summary><c>akkaha api user NAME --role ROLE</c>: manages the API's password users.</summary>
 internal static class ApiCommand
 {
+    private const int MaxNameLength = 255;
+
     public static Command Create() => new(
         "api",
         "Manage the users and tokens of the web page and the HTTP API. After 'akkaha setup', the page is at "
@@ -42,18 +44,30 @@ internal static class ApiCommand
             Description = $"Add or replace the user in this file. Without a value: {defaultFile}.",
             Arity = ArgumentArity.ZeroOrOne,
         };
+        var remove = new Option<bool>("--remove")
+        {
+            Description = $"Remove the user from {defaultFile} on all nodes, or from --file.",
+        };
         var command = new Command(
             "user",
             "Create a user for the web page and the API. Prompts for a password and prints a line for "
             + $"akkaha.api.users ({defaultFile} after 'akkaha setup'). With --file, saves the user on all nodes.")
         {
-            name, role, file,
+            name, role, file, remove,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
             var who = parsed.GetValue(name)!;
-            if (who.Any(c => char.IsWhiteSpace(c) || c == ':') || who.StartsWith('#'))
-                throw new FormatException($"Invalid user name '{who}': expected a name without spaces and colons.");
+            var users = parsed.GetValue(file)?.FullName ?? defaultFile;
+            if (parsed.GetValue(remove))
+                return await Remove(users, who).ConfigureAwait(false);
+            if (who.Length is 0 or > MaxNameLength || who[0] == '#'
+                || who.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c == ':'))
+            {
+                throw new FormatException(
+                    $"Invalid user name '{who}': expected 1 to {MaxNameLength} characters, without spaces and colons.");
+            }
+
             var questions = new Questions(stop);
             var password = Console.IsInputRedirected
                 ? Console.In.ReadLine() ?? ""
@@ -66,10 +80,10 @@ internal static class ApiCommand
             var line = $"{who} {parsed.GetValue(role)} {PasswordHash.Of(password)}";
             if (parsed.GetResult(file) is { Implicit: false })
             {
-                var users = parsed.GetValue(file)?.FullName ?? defaultFile;
-                if (await PutOnAllNodes(users, who, line).ConfigureAwait(false) is { } exitCode)
+                var content = WithUser(users, who, line);
+                if (await PutOnAllNodes(users, content).ConfigureAwait(false) is { } exitCode)
                     return exitCode;
-                SecretFile.Replace(users, WithUser(users, who, line));
+                SecretFile.Replace(users, content);
                 await Console.Out.WriteLineAsync(
                     $"Saved {who} in {users}. The user can sign in at https://NODE:4480/ if akkaha.api.users names "
                     + "this file, as it does after 'akkaha setup'. Copy it to every other node: "
@@ -87,11 +101,27 @@ internal static class ApiCommand
         return command;
     }
 
+    private static async Task<int> Remove(string path, string who)
+    {
+        var lines = File.ReadAllLines(path).ToList();
+        if (lines.RemoveAll(line => IsOf(line, who)) == 0)
+            throw new FormatException($"{path} has no user '{who}'.");
+        // An empty secret file counts as a mistake.
+        var content = Content(lines.Count > 0 ? lines : ["# NAME ROLE HASH"]);
+        if (await PutOnAllNodes(path, content).ConfigureAwait(false) is { } exitCode)
+            return exitCode;
+        SecretFile.Replace(path, content);
+        await Console.Out.WriteLineAsync(
+            $"Removed {who} from {path}, on this host only. Copy it to every other node: scp -p {path} NODE:{path}")
+            .ConfigureAwait(false);
+        return ExitCodes.Ok;
+    }
+
     /// <summary>
-    /// Saves the user on all nodes, and returns the exit code. Null if that fails, or if the file is not a shared
+    /// Saves the file on all nodes, and returns the exit code. Null if that fails, or if the file is not a shared
     /// secret of the local daemon.
     /// </summary>
-    private static async Task<int?> PutOnAllNodes(string path, string who, string line)
+    private static async Task<int?> PutOnAllNodes(string path, byte[] content)
     {
         var files = new SetupFiles(Path.GetFullPath(Path.Combine(path, "..", "..")));
         if (Path.GetDirectoryName(path) != files.Secrets || !File.Exists(files.Node))
@@ -108,14 +138,14 @@ internal static class ApiCommand
             var change = new ChangeConfig
             {
                 BasedOn = (await client.Ask(endpoint, new ShowConfig()).ConfigureAwait(false)).Revision,
-                Secrets = [new(ConfigFiles.SecretPrefix + Path.GetFileName(path), [.. WithUser(path, who, line)])],
+                Secrets = [new(ConfigFiles.SecretPrefix + Path.GetFileName(path), [.. content])],
             };
             return ConfigCommand.Print(await client.Ask(endpoint, change).ConfigureAwait(false), Console.Out);
         }
         // Signing in to this node must be possible without quorum, and during an upgrade.
         catch (OperatorException e)
         {
-            await Console.Error.WriteLineAsync($"{e.Message}\nOnly this node gets the user.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"{e.Message}\nOnly this node gets the change.").ConfigureAwait(false);
             return null;
         }
     }
@@ -124,11 +154,16 @@ internal static class ApiCommand
     private static byte[] WithUser(string path, string who, string line)
     {
         var lines = File.Exists(path) ? File.ReadAllLines(path).ToList() : [];
-        var known = lines.FindIndex(l => l.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).FirstOrDefault() == who);
+        var known = lines.FindIndex(each => IsOf(each, who));
         if (known < 0)
             lines.Add(line);
         else
             lines[known] = line;
-        return Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n");
+        return Content(lines);
     }
+
+    private static bool IsOf(string line, string who) =>
+        line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).FirstOrDefault() == who;
+
+    private static byte[] Content(List<string> lines) => Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n");
 }

@@ -30,7 +30,7 @@ internal static class Submissions
         or BeginRolling or StopRolling or MuteProblems or SetOptions or BeginShutdown or EndShutdown
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
         or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
-        or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill
+        or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill or RestartResource
         or RevokeCertificate or CreateToken or RevokeToken
         or BeginRehearsal or ScheduleRehearsal or UnscheduleRehearsal;
 
@@ -59,7 +59,7 @@ internal static class Submissions
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
         {
             _ when FeatureLevels.Refusal(projected, seen, command) is { } refusal => refusal,
-            MoveResource or BeginRolling or BeginDrill when projected.Shutdown is not null =>
+            MoveResource or RestartResource or BeginRolling or BeginDrill when projected.Shutdown is not null =>
                 $"Nothing was changed: {BeginShutdown.InProgress}. To end that: akkaha cluster shutdown --cancel",
             BeginShutdown c => ShutdownPlans.InputError(c),
             EndShutdown c => ShutdownSteps.CancelRefusal(projected, seen) ?? ClusterStateMachine.Refusal(projected, c),
@@ -74,6 +74,7 @@ internal static class Submissions
                 ?? ClusterStateMachine.Refusal(projected, c),
             RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
             MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
+            RestartResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
             BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
             BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
             ScheduleDrill { Schedule: var s } =>

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Moves;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
@@ -14,6 +15,24 @@ internal static class MoveChecks
     /// <summary>Why the move is refused; null if it can begin.</summary>
     public static string? Refusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings) =>
         PlacementRefusal(projected, move, seen, settings) ?? LiveRefusal(projected, move, seen);
+
+    /// <summary>Why a restart is refused. A guest is not shut down if it would not come back as it is.</summary>
+    public static string? Refusal(
+        ClusterState projected, RestartResource restart, Observations seen, PlacementSettings settings)
+    {
+        if (ClusterStateMachine.Refusal(projected, restart) is { } refusal)
+            return refusal;
+        var guest = projected.Resources[restart.Id];
+        if (seen.HasReplacedDisk(projected, guest))
+            return $"{guest.Id}: its image was deleted or replaced, so a restart would lose data. See: akkaha problems";
+        var stopped = Placeable(guest) with { Owner = null, Actual = ActualState.Recovery, StartedAs = null };
+        var round = PlacementRound.ForMoves(projected.With(stopped), seen, settings, areLive: false);
+        var home = guest.Owner!.Value.Node;
+        return projected.Nodes.Keys.Any(node => round.UnitRefusal(stopped, node) is null)
+            ? null
+            : $"{guest.Id}: it keeps running, because no node could start it again "
+                + $"({home}: {round.UnitRefusal(stopped, home)}).";
+    }
 
     /// <summary>The same without the comparison of CPUs, for a move whose tool has no way to force it.</summary>
     public static string? PlacementRefusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings)

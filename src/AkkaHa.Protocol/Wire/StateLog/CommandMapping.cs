@@ -134,6 +134,7 @@ internal static class CommandMapping
             },
         },
         DismissRolling => new LogCommandPb { DismissRolling = new() },
+        RestartResource c => new LogCommandPb { RestartResource = new() { Id = $"{c.Id}" } },
         WithdrawStop c => new LogCommandPb { WithdrawStop = new() { Id = $"{c.Id}" } },
         OrderStop c =>
             new LogCommandPb { OrderStop = new() { Id = $"{c.Id}", Again = c.IsAgain, YieldsTo = $"{c.YieldsTo}" } },
@@ -321,6 +322,7 @@ internal static class CommandMapping
             {
                 Others = [.. wire.StopDaemon.Others.Select(boot => boot.FromWire())],
             },
+        LogCommandPb.CommandOneofCase.RestartResource => new RestartResource(ResourceId.Parse(wire.RestartResource.Id)),
         LogCommandPb.CommandOneofCase.WithdrawStop => new WithdrawStop(ResourceId.Parse(wire.WithdrawStop.Id)),
         LogCommandPb.CommandOneofCase.OrderStop => new OrderStop(ResourceId.Parse(wire.OrderStop.Id))
         {

@@ -35,6 +35,21 @@ public sealed class ApiUserTests
         Assert.Equal([file], Directory.GetFiles(scratch.Folder));
     }
 
+    [Fact]
+    public async Task Removing_a_user_keeps_the_others_and_a_usable_file()
+    {
+        using var scratch = new Scratch();
+        var file = scratch.File("users", "alice viewer old\nbob admin hash\nalice admin older");
+
+        Assert.Equal(0, (await Ask("", "alice", "--remove", "--file", file)).ExitCode);
+        Assert.Equal(["bob admin hash"], await File.ReadAllLinesAsync(file));
+        var (code, _, error) = await Ask("", "alice", "--remove", "--file", file);
+        Assert.Equal((2, $"{file} has no user 'alice'.\n"), (code, error));
+
+        Assert.Equal(0, (await Ask("", "bob", "--remove", "--file", file)).ExitCode);
+        Assert.Null(SecretFile.Problem(file));
+    }
+
     [Theory]
     [InlineData("secret\n", "al ice", "Invalid user name 'al ice'")]
     [InlineData("", "alice", "The password is empty")]
