@@ -34,16 +34,19 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var settings = SettingsReader.ReadFile(file);
         var runs = starts && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
-        if (isComplete && TakeOverCommand(settings) is [_, ..] takeOver)
+        if (isComplete && Platform(settings)?.TakeOverCommand is [_, ..] takeOver)
             await Akkaha(stop, [.. takeOver, "--config", file]).ConfigureAwait(false);
         // The switch may have changed the watchdog's settings.
         settings = SettingsReader.ReadFile(file);
+        var incumbent = Platform(settings) is { HasOwnHaGuests: true } platform ? platform.Title : null;
         // Before that, most of its findings would only say that nodes are missing.
         if (isComplete)
             await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
-        else
+        else if (incumbent is null)
             await ShowUnmetRequirements(settings).ConfigureAwait(false);
-        if (!settings.Self.IsArbiter)
+        if (incumbent is not null)
+            Console.WriteLine($"Until the switch, {incumbent}'s HA protects its guests, and AkkaHa has no watchdog.");
+        else if (!settings.Self.IsArbiter)
             AnsiConsole.Write(FailureOutlook.Table(settings));
 
         var target = DrillTarget(settings);
@@ -57,13 +60,13 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
 
         List<string> steps =
             [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
-        if (TakeOverCommand(settings) is [_, ..] pending)
+        if (Platform(settings)?.TakeOverCommand is [_, ..] pending)
             steps.Add($"{(isComplete ? "" : "unless the last setup does it: ")}akkaha {string.Join(' ', pending)}");
         if (!isComplete)
             steps.Add("once all nodes run: akkaha doctor");
         if (settings.Alerts is { Mail: not null } or { WebHook: not null })
             steps.Add("akkaha alerts test");
-        if (hasGuests && !settings.Self.IsArbiter)
+        if (hasGuests && incumbent is null && !settings.Self.IsArbiter)
             steps.Add($"akkaha add --all{(HasReplication(settings) ? " --replicated" : "")}");
         if (target is not null)
             steps.Add($"akkaha {string.Join(' ', drill)}");
@@ -91,10 +94,8 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         return questions is not null && await questions.ConfirmAsync(question, byDefault: false).ConfigureAwait(false);
     }
 
-    private static IReadOnlyList<string> TakeOverCommand(NodeSettings settings) =>
-        !settings.Self.IsArbiter && settings.DefaultDriver.Setup is IClusterPlatform platform
-            ? platform.TakeOverCommand
-            : [];
+    private static IClusterPlatform? Platform(NodeSettings settings) =>
+        settings.Self.IsArbiter ? null : settings.DefaultDriver.Setup as IClusterPlatform;
 
     private static bool HasReplication(NodeSettings settings) =>
         settings.DefaultDriver.Setup is IClusterPlatform platform && platform.ReplicatedStorages().Count > 0;

@@ -41,7 +41,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public IReadOnlyList<string> TakeOverCommand => new HaLocks(proxmox).IsPinned ? [] : ["proxmox", "switch-over"];
 
-    public bool HasOwnHaGuests => ProxmoxView.Read(proxmox) is var view && view.Guests.Keys.Any(view.HasOtherManager);
+    public bool HasOwnHaGuests => File.Exists(proxmox.Etc + "/.members")
+        && ProxmoxView.Read(proxmox) is var view && view.Guests.Keys.Any(view.HasOtherManager);
 
     private string CorosyncFile => proxmox.Etc + "/corosync.conf";
 
