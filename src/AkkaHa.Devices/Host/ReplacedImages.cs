@@ -25,8 +25,8 @@ internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
     /// <summary>A running guest. <c>Qemu</c> is null if it is another program, which its files then reveal.</summary>
     private sealed record Instance(GuestTraits Guest, int? Qemu);
 
-    /// <summary><c>Opened</c> has the disks that the process was seen to write, including hot-plugged ones.</summary>
-    private sealed record Finding(int? Qemu, ImmutableHashSet<string> Opened, ReplacedImage? Replaced);
+    /// <summary><c>Opened</c> has the inode of each disk that the process was seen to write.</summary>
+    private sealed record Finding(int? Qemu, ImmutableDictionary<string, ulong?> Opened, ReplacedImage? Replaced);
 
     /// <summary>The disks of a guest's next start. It may have been moved to them live.</summary>
     public Func<ResourceId, IEnumerable<string>> NextDisks { get; set; } = _ => [];
@@ -92,16 +92,18 @@ internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
         if (HostInventory.Find(pid) is not { } qemu)
             return new(pid, [], null);
         var images = new OpenImages(qemu);
-        var written = disks.FindAll(images.Writes);
-        var opened = FindingOf(instance).Opened.Union(written).Union(qemu.CommandLine.WrittenPaths);
+        var written = disks.Distinct().Select(disk => KeyValuePair.Create(disk, images.InodeOf(disk)))
+            .Where(disk => disk.Value is not null).ToDictionary();
+        var opened = FindingOf(instance).Opened.SetItems(written);
         var known = disks.Concat(NextDisks(instance.Guest.Id));
-        var replaced = disks.Except(written).Select(disk => images.InsteadOf(disk, opened.Contains(disk), known));
+        var replaced = disks.Except(written.Keys)
+            .Select(disk => images.InsteadOf(disk, opened.GetValueOrDefault(disk), known));
         return new(pid, opened, replaced.FirstOrDefault(image => image is not null) ?? images.BelowDisks());
     }
 
     private static ReplacedImage? OfOtherProgram(List<string> disks, Pass pass) => pass.WritersOfDeletedDisks
         .Select(process => new OpenImages(process))
-        .SelectMany(images => disks.Select(disk => images.InsteadOf(disk, wasOpened: false, disks)))
+        .SelectMany(images => disks.Select(disk => images.InsteadOf(disk, seen: null, disks)))
         .FirstOrDefault(image => image is not null);
 
     /// <summary>What the checks of several guests share, read when it is first needed.</summary>

@@ -38,22 +38,28 @@ internal sealed class OpenImages(HostProcess process)
 
     public static bool IsFile(string path) => DiskPath.IsFile(path) && OpenFile.MayBeDisk(path);
 
-    public bool Writes(string disk) =>
-        NumbersAt(disk) is { } named && _open.Exists(image => image.IsWritten && image.Numbers.Inode == named.Inode);
+    /// <summary>The inode of a disk that it writes; null if it does not write the file at that path.</summary>
+    public ulong? InodeOf(string disk) => OpenAt(disk).FirstOrDefault(image => image.IsWritten)?.Numbers.Inode;
 
     /// <summary>The file that it writes instead of a disk that it does not write; null if there is none.</summary>
     /// <param name="disk">The disk's path.</param>
-    /// <param name="wasOpened">Whether it is known to have had that disk, which may only be planned.</param>
+    /// <param name="seen">The inode that it was last seen to write as that disk; null if there was none.</param>
     /// <param name="known">The paths of all that it is meant to write.</param>
-    public ReplacedImage? InsteadOf(string disk, bool wasOpened, IEnumerable<string> known)
+    public ReplacedImage? InsteadOf(string disk, ulong? seen, IEnumerable<string> known)
     {
+        // A snapshot has made it a backing file, and the definition follows a moment later.
+        if (OpenAt(disk).Any())
+            return null;
+        var wasOpened = process.CommandLine.WrittenPaths.Contains(disk);
         var named = known.Concat(process.CommandLine.WrittenPaths).Where(IsFile).Concat(DataFiles())
             .Select(path => NumbersAt(path)?.Inode).ToHashSet();
         return (
             from image in _open
             where image.IsWritten && !named.Contains(image.Numbers.Inode)
             let hasItsName = OpenFile.MayBeOpenedAs(image.File.Path, disk)
-            where (hasItsName || wasOpened) && LeadsElsewhere(disk, image) && image.IsAlive
+            // After a block copy or commit it writes another file on purpose.
+            where seen is null ? hasItsName || wasOpened : image.Numbers.Inode == seen
+            where LeadsElsewhere(disk, image) && image.IsAlive
             orderby hasItsName descending, image.IsMarkedDeleted
             select new ReplacedImage(disk, image.File)).FirstOrDefault();
     }
@@ -70,6 +76,9 @@ internal sealed class OpenImages(HostProcess process)
         return deleted.Where(image => referred.Contains(Path.GetFileName(image.Path)) && image.IsAlive)
             .Select(image => new ReplacedImage(image.Path, image.File)).FirstOrDefault();
     }
+
+    private IEnumerable<Image> OpenAt(string path) =>
+        NumbersAt(path) is { } named ? _open.Where(image => image.Numbers.Inode == named.Inode) : [];
 
     private IEnumerable<string> DataFiles() =>
         from image in _open

@@ -66,6 +66,37 @@ public sealed class ReplacedImagesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_snapshot_that_is_not_replicated_yet_replaces_nothing()
+    {
+        var qemu = await StartQemuAsync();
+
+        await MonitorAsync("""{"execute":"qmp_capabilities"}""");
+        await MonitorAsync(
+            """{"execute":"blockdev-snapshot-sync","arguments":{"device":"virtio1","snapshot-file":"top"}}""");
+
+        Assert.Contains(_folder["top"], Real.FilesWrittenBy(qemu));
+        Assert.Null(await Watch(qemu).CheckAsync(Id));
+    }
+
+    [Fact]
+    public async Task Nor_does_a_block_copy()
+    {
+        var qemu = await StartQemuAsync();
+        var images = Watch(qemu);
+        Assert.Null(await images.CheckAsync(Id));
+
+        await MonitorAsync("""{"execute":"qmp_capabilities"}""");
+        await MonitorAsync(
+            """{"execute":"drive-mirror","arguments":{"device":"virtio1","target":"copy","sync":"full"}}""",
+            until: "BLOCK_JOB_READY");
+        await MonitorAsync("""{"execute":"block-job-complete","arguments":{"device":"virtio1"}}""");
+        await Real.EventuallyAsync(
+            () => Real.FilesWrittenBy(qemu).Contains(_folder["disk"]), isOpen => !isOpen, "the pivot");
+
+        Assert.Null(await images.CheckAsync(Id));
+    }
+
+    [Fact]
     public async Task A_guest_that_is_no_QEMU_is_found_by_its_deleted_disk()
     {
         await RunAsync("echo > disk");
@@ -110,6 +141,18 @@ public sealed class ReplacedImagesTests : IDisposable
         })!;
         return Real.EventuallyAsync(
             () => Real.FilesWrittenBy(process.Id).Contains(_folder["disk"]), isOpen => isOpen, "the open disk");
+    }
+
+    private async Task MonitorAsync(string command, string until = "\"return\"")
+    {
+        await _process!.StandardInput.WriteLineAsync(command);
+        string? line;
+        do
+        {
+            line = await _process.StandardOutput.ReadLineAsync().WaitAsync(Real.Patience);
+            Assert.DoesNotContain("\"error\"", line, StringComparison.Ordinal);
+        }
+        while (!line!.Contains(until, StringComparison.Ordinal));
     }
 
     private async Task RunAsync(string script) => await Real.RunAsync("sh", "-ec", $"cd '{_folder.Path}'; {script}");
