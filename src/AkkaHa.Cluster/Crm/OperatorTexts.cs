@@ -73,8 +73,9 @@ internal static class OperatorTexts
 
     /// <summary>Whether a replicated change leaves the guest's summary unchanged, such as a TPM write.</summary>
     public static bool IsRoutine(LogCommand command, ClusterState before) =>
-        command is SetResource { Definition: { Driver.IsFollowed: true } now }
-        && before.Resources[now.Id].Definition is var old && now.Driver != old.Driver && !Changes(old, now).Any();
+        command is NoteDisks { Switch: null }
+        || (command is SetResource { Definition: { Driver.IsFollowed: true } now }
+            && before.Resources[now.Id].Definition is var old && now.Driver != old.Driver && !Changes(old, now).Any());
 
     private static IEnumerable<string> Changes(ResourceDefinition old, ResourceDefinition now)
     {

@@ -22,6 +22,9 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     private readonly DiskSwitchSync? _switches =
         store is IHasLiveDisks platform ? new(node, driver, platform.LiveDisks) : null;
 
+    private readonly LeftoverImages? _leftovers =
+        store is IHasLiveDisks live ? new(node, driver, live.LiveDisks) : null;
+
     private readonly ConcurrentDictionary<Guid, GuestSync> _syncs = new();
     private readonly ConcurrentDictionary<ResourceId, TaskCompletionSource> _unreleased = new();
     private ImmutableList<ResourceRecord> _guests = [];
@@ -73,6 +76,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
                 Learn(wasFresh);
             wasFresh = isFresh;
             _switches?.Step(stop);
+            if (isFresh)
+                _leftovers?.Step(_stamp, _guests.AddRange(_switches!.Guests), stop);
 
             // Guests are processed independently, so that one whose storage hangs does not delay the others.
             foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))

@@ -19,6 +19,9 @@ internal sealed class DiskSwitchSync(DriverContext node, string driver, ILiveDis
 
     public IReadOnlyList<Problem> Problems { get; private set; } = [];
 
+    /// <summary>This node's guests that have a hardware record.</summary>
+    public IEnumerable<ResourceRecord> Guests => _committed.All.Where(IsRecordedHere);
+
     /// <summary>Starts a step, unless the last one is still under way.</summary>
     public void Step(CancellationToken stop)
     {
@@ -30,7 +33,7 @@ internal sealed class DiskSwitchSync(DriverContext node, string driver, ILiveDis
     {
         List<Problem> problems = [];
         var isFresh = disks.HasRecordedGuests && await _committed.RefreshAsync(stop).ConfigureAwait(false);
-        foreach (var guest in _committed.All.Where(IsRecordedHere))
+        foreach (var guest in Guests)
         {
             foreach (var change in disks.SwitchesOf(guest.Running))
             {

@@ -25,7 +25,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 internal static class Submissions
 {
     public static bool IsOperatorCommand(LogCommand command) => command is
-        AddResource or RemoveResource or SetRequested or SetResource or ClearError or NoteDisks { Switch: not null }
+        AddResource or RemoveResource or SetRequested or SetResource or ClearError or NoteDisks
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
         or BeginRolling or StopRolling or MuteProblems or SetOptions or BeginShutdown or EndShutdown
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
@@ -178,7 +178,7 @@ internal static class Submissions
                 new StopRehearsal(stop.Why, seen.Clock),
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },
-            NoteDisks note => note with { At = seen.Clock },
+            NoteDisks { Switch: not null } note => note with { At = seen.Clock },
             MuteProblems mute => mute with { At = seen.Clock },
             RevokeCertificate revocation => revocation with { At = seen.Clock },
             CreateToken token => token with { At = seen.Clock },

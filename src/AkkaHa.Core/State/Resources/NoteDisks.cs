@@ -7,7 +7,7 @@ namespace AkkaHa.Core.State.Resources;
 
 /// <summary>Records that a guest's definition names the disks that it writes.</summary>
 /// <param name="Id">The guest.</param>
-/// <param name="At">The CRM's wall clock.</param>
+/// <param name="At">The CRM's wall clock, or the time of the newest overlay that its node has ruled out.</param>
 internal sealed record NoteDisks(ResourceId Id, DateTimeOffset At) : LogCommand
 {
     /// <summary>What its hardware record needs for that; null if nothing.</summary>

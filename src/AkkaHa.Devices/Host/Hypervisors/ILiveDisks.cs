@@ -15,6 +15,9 @@ internal interface ILiveDisks
     /// <summary>The disks of a hardware record that its running guest has replaced.</summary>
     IReadOnlyList<DiskSwitch> SwitchesOf(ResourceDefinition started);
 
+    /// <summary>Whether the guest runs here, writes no other image, and is not about to.</summary>
+    bool WritesOnlyDisksOf(ResourceDefinition guest);
+
     /// <summary>
     /// Another guest that writes one of these network disks; null if none does. No process shows one that was
     /// hot-plugged.

@@ -59,6 +59,21 @@ public sealed class UnseenOverlayTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(-1, false)]
+    public void An_overlay_blocks_nothing_unless_it_was_written_after_the_owner_ruled_it_out(int seconds, bool starts)
+    {
+        Start(isFollowed: true);
+        var noted = _cluster.Clock.AddMinutes(1).AddSeconds(seconds);
+        WriteOverlay();
+        _cluster.Submit(new NoteDisks(_vm, noted));
+
+        _cluster.Kill(1);
+
+        Assert.Equal(starts, _cluster.Run().Where(1) is not null);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_clone_of_a_stopped_guest_blocks_nothing(bool isFollowed)

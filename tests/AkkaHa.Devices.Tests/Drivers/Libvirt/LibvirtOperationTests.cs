@@ -266,10 +266,12 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
             Assert.True((await _driver.ContinueAsync(id)).Runs);
             Assert.True(disks.HasRecordedGuests);
             Assert.Empty(disks.SwitchesOf(record));
+            Assert.True(disks.WritesOnlyDisksOf(record));
 
             await VirshAsync($"snapshot-create-as vm-7 --disk-only --no-metadata --diskspec vda,file={top}");
 
             Assert.Equal(new(raw, top, DiskFormat.Qcow2), Assert.Single(disks.SwitchesOf(record)));
+            Assert.False(disks.WritesOnlyDisksOf(record));
         }
         finally
         {

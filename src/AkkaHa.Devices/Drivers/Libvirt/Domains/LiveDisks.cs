@@ -33,6 +33,13 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
         ];
     }
 
+    // libvirt records a snapshot's job before QEMU switches to the overlay, and the overlay only afterwards.
+    public bool WritesOnlyDisksOf(ResourceDefinition guest) => Statuses("*.xml").Select(ReadStatus).Any(status =>
+        status?.Element("domain") is { } domain && UuidOf(domain) == guest.Uuid
+        && status.Get("job", "async") != "snapshot"
+        && domain.Devices("disk").Where(disk => disk.IsWritable()).Select(disk => disk.SourcePath()).OfType<string>()
+            .All(path => guest.Disks.Exists(disk => IsSame(disk.Path, path))));
+
     public (string Name, Guid Uuid)? NetworkWriterOf(Guid guest, IEnumerable<string> disks)
     {
         var writers =
@@ -53,8 +60,10 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
     private static Guid UuidOf(XElement domain) =>
         Guid.TryParse(domain.Element("uuid")?.Value, out var uuid) ? uuid : Guid.Empty;
 
-    private static XElement? Read(string status) =>
-        BestEffort.Read(() => DomainElements.Parse(File.ReadAllText(status)).Element("domain"));
+    private static XElement? Read(string status) => ReadStatus(status)?.Element("domain");
+
+    private static XElement? ReadStatus(string status) =>
+        BestEffort.Read(() => DomainElements.Parse(File.ReadAllText(status)));
 
     // A failover asks for many guests at once, so the files are parsed only when one has changed.
     private List<(string Name, Guid Uuid, DiskIdentity Disk)> WrittenOnNetwork()
