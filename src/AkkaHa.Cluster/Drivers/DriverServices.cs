@@ -103,22 +103,15 @@ internal sealed class DriverServices : IAsyncDisposable
     {
         get
         {
-            var outages = _reports.Select(driver => driver.Outage).OfType<string>()
-                .Select(text => new PlatformProblem(null, text));
-            var problems = PlatformProblems.Concat(outages).Select(problem => problem.Guest is { } guest
+            var problems = PlatformProblems.Select(problem => problem.Guest is { } guest
                 ? new Problem(ProblemKinds.NoFailover, $"{guest}", problem.Text) { Node = _self }
                 : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
+            problems.AddRange(_standby.Outages);
             var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
             problems.AddRange(_images.Problems.Concat(_ports.Problems));
-            return isDown ? problems : problems.Concat(FailedTrials).Concat(_syncs.SelectMany(sync => sync.Problems));
+            return isDown ? problems : [.. problems, .. _standby.FailedTrials, .. _syncs.SelectMany(s => s.Problems)];
         }
     }
-
-    private IEnumerable<Problem> FailedTrials =>
-        from proof in _standby.Status.Proofs
-        where proof.Failure is not null
-        let text = $"{_self} cannot start guests with {proof.Driver}: {proof.Failure}"
-        select new Problem(ProblemKinds.CannotStart, _self.Value, text) { Node = _self };
 
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 

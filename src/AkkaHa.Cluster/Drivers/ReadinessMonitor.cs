@@ -10,7 +10,7 @@ namespace AkkaHa.Cluster.Drivers;
 
 /// <summary>Keeps checking whether this node could start each guest.</summary>
 internal sealed class ReadinessMonitor(
-    DriverContext node, IVmHost host, FingerprintMonitor disks, ILiveMoveCheck? liveMoves)
+    DriverContext node, IVmHost host, FingerprintMonitor? disks, ILiveMoveCheck? liveMoves)
 {
     // A failed check keeps a guest off this node, so it is repeated at every poll.
     private static readonly TimeSpan _poll = TimeSpan.FromSeconds(3);
@@ -54,7 +54,7 @@ internal sealed class ReadinessMonitor(
             var interval = isStarting ? _recheckDuringStarts : _recheck;
             if (node.Time.GetElapsedTime(clearedAt) >= interval || IsPlatformDown())
             {
-                disks.Expire();
+                disks?.Expire();
                 _passed.Clear();
                 clearedAt = node.Time.GetTimestamp();
             }
@@ -68,7 +68,8 @@ internal sealed class ReadinessMonitor(
         var due = _guests.All.FindAll(guest => _passed.GetValueOrDefault(guest.Id, -1) != guest.ChangedIndex);
         try
         {
-            await disks.UpdateAsync(_guests.All).WaitAsync(stop).ConfigureAwait(false);
+            if (disks is not null)
+                await disks.UpdateAsync(_guests.All).WaitAsync(stop).ConfigureAwait(false);
             var definitions = due.ConvertAll(guest => VmDefinitions.Of(guest.Definition));
             var findings = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
             var certain = findings.RemoveRange(findings.Keys.Where(IsInDoubt));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Host.Hypervisors;
@@ -24,7 +25,6 @@ internal sealed class StandbyMonitor(
     // A failover needs the CPUs and the hypervisor itself. A start that hangs must not hide its cause, though.
     private static readonly TimeSpan _yieldToStarts = TimeSpan.FromMinutes(1);
 
-    private readonly DeviceThread _thread = new("standby-check");
     private ImmutableSortedDictionary<string, TrialHistory> _trials = drivers.Keys
         .Where(name => drivers[name].Trial is not null)
         .ToImmutableSortedDictionary(name => name, name => new TrialHistory(name), StringComparer.Ordinal);
@@ -32,7 +32,23 @@ internal sealed class StandbyMonitor(
     private StandbyStatus _found = StandbyStatus.None;
     private TimeSpan _lastQuiet = node.Time.GetElapsedTime(0);
 
+    public DeviceThread Thread { get; init; } = new("standby-check");
+
+    /// <inheritdoc cref="WriteProbe.Failure" />
+    public Func<string, string?> WriteFailure { get; init; } = WriteProbe.Failure;
+
     public StandbyStatus Status => _found with { Proofs = [.. _trials.Values.Select(trials => trials.Proof(Now))] };
+
+    /// <summary>A hypervisor that is down is one problem, which explains a failed trial too.</summary>
+    public IEnumerable<Problem> Outages =>
+        drivers.Values.Select(driver => driver.Outage).OfType<string>().Select(
+            text => new Problem(ProblemKinds.HypervisorDown, node.Self.Value, text) { Node = node.Self });
+
+    public IEnumerable<Problem> FailedTrials =>
+        from proof in Status.Proofs
+        where proof.Failure is not null
+        let text = $"{node.Self} cannot start guests with {proof.Driver}: {proof.Failure}"
+        select new Problem(ProblemKinds.CannotStart, node.Self.Value, text) { Node = node.Self };
 
     private bool IsStarting => guests().Exists(guest => guest.Actual == ActualState.Starting);
 
@@ -71,11 +87,11 @@ internal sealed class StandbyMonitor(
         var all = guests();
         if (!IsStarting)
             _lastQuiet = Now;
-        await _thread.RunAsync(Check, _poll, node.Time, stop).ConfigureAwait(false);
+        await Thread.RunAsync(Check, _poll, node.Time, stop).ConfigureAwait(false);
 
         StandbyStatus Check()
         {
-            var cannotVote = node.DataDirectory is { } data && WriteProbe.Failure(data) is not null;
+            var cannotVote = node.DataDirectory is { } data && WriteFailure(data) is not null;
             _found = _found with { CannotVote = cannotVote };
             var here = all.Where(guest => guest.Occupies(node.Self))
                 .Select(guest => guest.Definition).ToList();
@@ -86,9 +102,9 @@ internal sealed class StandbyMonitor(
 
     private async Task TryAsync(string driver, IStartTrial trial, CancellationToken stop)
     {
-        string? Unwritable() => trial.Directories().Select(WriteProbe.Failure).OfType<string>().FirstOrDefault();
+        string? Unwritable() => trial.Directories().Select(WriteFailure).OfType<string>().FirstOrDefault();
         Task<(string? Unwritable, string Conditions)> InspectAsync() =>
-            _thread.RunAsync(() => (Unwritable(), trial.Conditions()), _poll, node.Time, stop);
+            Thread.RunAsync(() => (Unwritable(), trial.Conditions()), _poll, node.Time, stop);
 
         var found = await InspectAsync().ConfigureAwait(false);
         var (history, conditions) = (_trials[driver], $"{found}");

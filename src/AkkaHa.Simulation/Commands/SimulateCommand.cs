@@ -177,6 +177,7 @@ internal static class SimulateCommand
             HasOldShares = true,
             HasSwitchOutages = true,
             HasOrderlyStops = true,
+            ChecksStandbys = true,
             HasLastFailures = true,
             HasReplicas = true,
             HasQuietDays = true,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.World;
 
@@ -12,8 +13,10 @@ namespace AkkaHa.Simulation.Devices;
 /// daemon. A guest that was spawned but not yet resumed then stays paused.
 /// </summary>
 internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines process)
-    : IHypervisor, IGuestSearch, IDiskErrorRecovery, IUplinkCheck, IGuestFinder, IOperationEvents
+    : IHypervisor, IGuestSearch, IDiskErrorRecovery, IUplinkCheck, IGuestFinder, IOperationEvents, IDriverReports
 {
+    public const string Silence = "the hypervisor does not answer";
+
     protected static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -27,6 +30,10 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
 
     public virtual bool HidesStrangers => machine.Guests.Values.Any(guest => guest.IsForgotten);
 
+    public string? Outage => machine.IsHypervisorSilent ? Silence : null;
+
+    public IStartTrial Trial { get; } = new SimulatedTrial(machine, process);
+
     protected Machine Machine => machine;
 
     protected Coroutines Process => process;
@@ -35,6 +42,15 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
 
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(this is ILiveMigration, AcpiShutdown: true, "simulated"));
+
+    public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
+    {
+        // As in the real drivers, a share that hangs gives no finding. Only its probe reports it.
+        var finding = Outage ?? (machine.Storage == StorageState.Failing ? "its disks cannot be opened" : null);
+        return Task.FromResult<IReadOnlyDictionary<ResourceId, string>>(
+            finding is null ? [] : guests.ToDictionary(guest => guest.Id, _ => finding));
+    }
 
     public virtual Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) => process.Run(async () =>
@@ -191,7 +207,8 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
 
     // Counts as an attempt in the guest's behaviour, unless the machine or its storage already fails the start.
     protected bool FailsStart(ResourceId id) =>
-        machine.StartsFail || machine.Storage != StorageState.Healthy || World.BehaviourOf(id).FailsStart(machine.Name);
+        machine.StartsFail || machine.IsHypervisorBroken || machine.Storage != StorageState.Healthy
+        || World.BehaviourOf(id).FailsStart(machine.Name);
 
     protected TimeSpan SlowPhase(ResourceId id, TimeSpan max) =>
         IsSlow(id) ? machine.Chance.Span(max / 8, max) : TimeSpan.Zero;

@@ -153,6 +153,9 @@ public enum FaultKind
 
     /// <summary>A machine can read the heartbeat areas, but its writes there land only when the fault ends.</summary>
     HeartbeatWritesHang,
+
+    /// <summary>A machine's hypervisor answers, but can start no guest, not even that of a trial.</summary>
+    HypervisorBroken,
 }
 
 /// <summary>A fault to inject.</summary>

@@ -59,7 +59,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
             machine.SetClockSkew(TimeSpan.Zero);
             machine.Resume();
-            machine.WritesFail = machine.IsUplinkDown = false;
+            machine.WritesFail = machine.IsUplinkDown = machine.IsHypervisorBroken = false;
             ResumeGuests(machine);
             machine.ResumeDaemon();
             ResetAfterPanic(machine);
@@ -230,6 +230,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.HypervisorSilent:
                 machine.IsHypervisorSilent = true;
                 return () => machine.IsHypervisorSilent = false;
+            case FaultKind.HypervisorBroken:
+                machine.IsHypervisorBroken = true;
+                return () => machine.IsHypervisorBroken = false;
             case FaultKind.FencePathCut:
                 machine.IsFencePathCut = true;
                 return () => machine.IsFencePathCut = false;

@@ -20,9 +20,11 @@ internal static class LastFailure
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromSeconds(240);
 
-    // Only what a simulated node can notice: it makes no trial starts, and probes its storage only in some runs.
     private static readonly FaultKind[] _damage =
-        [FaultKind.BmcDead, FaultKind.DaemonStop, FaultKind.PowerCut, FaultKind.DiskBroken];
+    [
+        FaultKind.BmcDead, FaultKind.DaemonStop, FaultKind.PowerCut, FaultKind.DiskBroken, FaultKind.StorageFails,
+        FaultKind.HypervisorSilent, FaultKind.HypervisorBroken,
+    ];
 
     private static readonly FaultKind[] _failures =
     [
@@ -37,12 +39,11 @@ internal static class LastFailure
         Fault Draw(FaultKind[] kinds, double at) =>
             new(chance.Of([.. kinds]), at, ForGood, [Swarm.Node(chance.Between(1, plan.Nodes))]);
 
-        FaultKind[] possible = plan.HasStorage ? [.. _damage, FaultKind.StorageFails] : _damage;
-        var damage = Enumerable.Range(0, chance.Below(3)).Select(n => Draw(possible, n * ReportSeconds)).ToList();
+        var damage = Enumerable.Range(0, chance.Below(3)).Select(n => Draw(_damage, n * ReportSeconds)).ToList();
         var noticed = damage.Select(
             d => d.AtSeconds + (d.Kind == FaultKind.BmcDead ? DeviceTestSeconds : ReportSeconds));
         var failure = Draw(_failures, noticed.DefaultIfEmpty().Max() + VerdictOracle.Steady.TotalSeconds + 5);
-        return plan with { LastFaults = [.. damage, failure] };
+        return plan with { ChecksStandbys = true, LastFaults = [.. damage, failure] };
     }
 
     /// <summary>Injects the plan's last faults. The very last is the failure.</summary>

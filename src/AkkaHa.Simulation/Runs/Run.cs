@@ -69,6 +69,7 @@ public sealed class Run
                 HasPdus = plan.HasPdus,
                 HasSbd = plan.HasSbd,
                 HasStorage = plan.HasStorage,
+                ChecksStandbys = plan.ChecksStandbys,
                 MeasuresLoad = plan.Operator.Any(step => step.Verb == "rebalance"),
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,

@@ -112,6 +112,9 @@ public sealed record RunPlan
     /// <summary>Whether the guests differ in priority, and some are expendable.</summary>
     public bool HasPriorities { get; init; }
 
+    /// <summary>Whether the nodes keep checking that they could start the guests, and write their votes.</summary>
+    public bool ChecksStandbys { get; init; }
+
     /// <summary>Whether the run lasts until the healed cluster lists no problem.</summary>
     public bool AwaitsNoProblems { get; init; }
 

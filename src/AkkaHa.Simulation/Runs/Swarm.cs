@@ -43,6 +43,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs an operator stops daemons for minutes.</summary>
     public bool HasOrderlyStops { get; init; }
 
+    /// <inheritdoc cref="RunPlan.ChecksStandbys" />
+    public bool ChecksStandbys { get; init; }
+
     /// <summary>Whether some runs end with a failure that tests the verdicts.</summary>
     public bool HasLastFailures { get; init; }
 
@@ -122,12 +125,14 @@ public static class Swarm
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
             .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop])
-            .Except(LostHeartbeats.Kinds),
+            .Except([.. LostHeartbeats.Kinds, FaultKind.HypervisorBroken]),
     ];
 
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.ChecksStandbys)
+            return Draw(seed, options with { ChecksStandbys = false }) with { ChecksStandbys = true };
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);

@@ -29,7 +29,8 @@ internal sealed class Daemon
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
 
     private readonly Machine _machine;
-    private readonly Concerns _concerns = new(() => []) { HasPeriodicChecks = false };
+    private readonly Concerns _concerns;
+    private readonly StandbyChecks? _checks;
     private readonly SimulatedProcess _process;
     private readonly Coroutines _devices;
     private readonly ConfigStore? _store;
@@ -49,7 +50,10 @@ internal sealed class Daemon
         _store = machine.World.Settings.SharesConfig ? new ConfigStore(Settings, machine.Config) : null;
         var kernel = new SimulatedKernel(machine);
         var host = new HostSystem(_process.Time, () => machine.BootTime, kernel, kernel, machine.RunDirectory);
-        (VmHost, Driver) = HostGuests(host);
+        var (guests, drivers) = HostGuests(host);
+        (VmHost, Driver) = (guests, drivers[0]);
+        _checks = machine.World.Settings.ChecksStandbys ? new(machine, this, drivers, _process.Time) : null;
+        _concerns = new(() => []) { HasPeriodicChecks = false, OfHost = () => _checks?.Problems ?? [] };
         Guard = GuardLease(host, settings);
     }
 
@@ -75,6 +79,8 @@ internal sealed class Daemon
         if (_machine.World.Settings.HasSbd)
             _machine.Mailbox.Begin(_devices);
         _devices.Post(_ => StartIncarnation(), null);
+        if (_checks is not null)
+            _devices.Post(_ => _checks.Start(), null);
     }
 
     /// <summary>Runs an action later, if this process is still alive.</summary>
@@ -128,7 +134,7 @@ internal sealed class Daemon
         return true;
     }
 
-    private (VmHost, SimulatedDriver) HostGuests(HostSystem system)
+    private (VmHost, List<SimulatedDriver>) HostGuests(HostSystem system)
     {
         var world = _machine.World.Settings;
         List<SimulatedDriver> drivers = [.. world.Drivers.Select<string, SimulatedDriver>(kind => world.StartsByCommand
@@ -138,7 +144,7 @@ internal sealed class Daemon
             DriverSet.Of(drivers), system, new SimulatedOwnership(_machine, _devices), volumes: null,
             _machine.RunDirectory.OpenDepartures());
         host.Recall();
-        return (host, drivers[0]);
+        return (host, drivers);
     }
 
     private LeaseGuard GuardLease(HostSystem system, NodeSettings settings)
@@ -280,7 +286,7 @@ internal sealed class Daemon
 
         if (world.Settings.EntriesPerMessage is { } entries)
             node = node with { Log = node.Log with { MaxEntriesPerMessage = entries } };
-        return node;
+        return _checks?.AddTo(node) ?? node;
     }
 
     private void Ended(ActorSystem system)

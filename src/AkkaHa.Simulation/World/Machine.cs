@@ -189,6 +189,9 @@ internal sealed class Machine
     /// <summary>The hypervisor does not answer. Guest processes can still be killed.</summary>
     public bool IsHypervisorSilent { get; set; }
 
+    /// <summary>The hypervisor answers, but starts nothing. A trial start shows that.</summary>
+    public bool IsHypervisorBroken { get; set; }
+
     /// <summary>
     /// The disks written by a process outside HA, such as a rescue system. Only a power loss kills it.
     /// </summary>

@@ -33,6 +33,9 @@ internal sealed record WorldSettings
     /// <summary>Whether the machines probe the storage that holds the disks.</summary>
     public bool HasStorage { get; init; }
 
+    /// <inheritdoc cref="Runs.RunPlan.ChecksStandbys" />
+    public bool ChecksStandbys { get; init; }
+
     public bool MeasuresLoad { get; init; }
 
     /// <summary>Whether the storage can blocklist the clients of <c>rbd:</c> disks.</summary>

@@ -35,6 +35,29 @@ public sealed class VerdictMutationTests
 
         Assert.Equal("L4", Run.Of(plan).Violation?.Rule);
     }
+
+    [SimulatedTheory]
+    [InlineData(FaultKind.HypervisorSilent)]
+    [InlineData(FaultKind.HypervisorBroken)]
+    [InlineData(FaultKind.StorageFails)]
+    [InlineData(FaultKind.DiskBroken)]
+    public void Only_its_own_checks_keep_a_damaged_standby_from_counting(FaultKind damage)
+    {
+        var plan = new RunPlan
+        {
+            Seed = 1,
+            Nodes = 2,
+            HasArbiter = true,
+            Vms = 2,
+            SafetySeconds = 30,
+            HasManualTools = false,
+            LastFaults = [new(damage, 0, 3600, ["n2"]), new(FaultKind.PowerCut, 125, 3600, ["n1"])],
+        };
+
+        Assert.Null(Run.Of(plan with { ChecksStandbys = true }).Violation);
+        using (ViolationWatch.Expect())
+            Assert.Equal("L4", Run.Of(plan).Violation?.Rule);
+    }
 }
 
 internal static class VerdictMistakes

@@ -8,6 +8,9 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
 {
     private int _busy;
 
+    /// <summary>Gives a call its thread. The simulation has only one.</summary>
+    public Action<Action> Start { get; init; } = BlockingThreads.Run;
+
     /// <summary>How many threads are in a call now, abandoned ones included.</summary>
     public int Busy => Volatile.Read(ref _busy);
 
@@ -41,7 +44,7 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
             return false;
         }
 
-        BlockingThreads.Run(() => Call(call, result));
+        Start(() => Call(call, result));
         return true;
     }
 
