@@ -106,6 +106,10 @@ public sealed record Affinity
     /// </summary>
     public bool Strict { get; set; } = true;
 
+    /// <summary>Whether an apart rule keeps them in different zones. Responses omit false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Zones { get; set; }
+
     /// <summary>The resources; at least two.</summary>
     public required IReadOnlyList<string> Resources { get; set; }
 }

@@ -12,6 +12,18 @@ public sealed record GuestProtection(string Id, string? Target, string Problem)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Displaces { get; init; }
 
+    /// <summary>The zone of its host. Omitted if it has none, as are the other properties about the zone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Zone { get; init; }
+
+    /// <summary>What <c>state</c> is for the loss of that whole zone, if the shared storage survives it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ZoneState { get; init; }
+
+    /// <summary>Why it would not come back after that loss; otherwise empty.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ZoneProblem { get; init; }
+
     /// <summary>protected, unprotected, or unknown if evidence is missing or too old.</summary>
     public string? State { get; init; }
 

@@ -58,7 +58,12 @@ public sealed record ClusterStatus(
 /// <param name="Crm">Whether it runs the active CRM.</param>
 /// <param name="Reason">Why it is not online; empty if it is.</param>
 public sealed record NodeStatus(
-    string Name, string Condition, string Boot, bool Member, bool Reachable, string Fence, bool Crm, string Reason);
+    string Name, string Condition, string Boot, bool Member, bool Reachable, string Fence, bool Crm, string Reason)
+{
+    /// <summary>Its zone. Omitted if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Zone { get; init; }
+}
 
 /// <summary>A resource's status.</summary>
 /// <param name="Id">Its id: vm:N or ct:N.</param>

@@ -91,6 +91,7 @@ internal static class NodeContexts
                 FenceStormLimit = settings.FenceStormLimit,
                 SwitchedOnAgain = settings.SwitchedOnAgain,
                 Placement = settings.Placement,
+                Zones = settings.Zones,
                 // The log may still list an arbiter as a normal node. Fencing it would cost a vote and stop no guest.
                 Fenceable = [.. host.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
                 Unswitchable = [.. host.FenceLevels

@@ -28,13 +28,16 @@ internal static class StatusText
         }
         if (status.WaitsFor.Length > 0)
             console.MarkupLineInterpolated($"[yellow]waits:[/] {status.WaitsFor}");
-        var nodes = CommandRunner.Table("node", "condition", "member");
+        var hasZones = status.Nodes.Exists(node => node.Zone is not null);
+        string[] Row(string zone, params string[] cells) => hasZones ? [zone, .. cells] : cells;
+        var nodes = CommandRunner.Table(Row("zone", "node", "condition", "member"));
         foreach (var node in status.Nodes)
         {
-            nodes.AddText(
-                $"{node.Name}{(node.IsCrm ? " (CRM)" : "")}", node.Condition,
-                !node.IsMember ? "no" : node.IsReachable ? "yes" : "unreachable");
+            nodes.AddText(Row(
+                node.Zone?.Value ?? "-", $"{node.Name}{(node.IsCrm ? " (CRM)" : "")}", node.Condition,
+                !node.IsMember ? "no" : node.IsReachable ? "yes" : "unreachable"));
         }
+
         console.Write(nodes);
         console.WriteRemarks(status.Nodes.SelectMany(n => new[]
         {

@@ -22,6 +22,12 @@ internal static class VerdictText
             var state = same.Key.State == ProtectionState.Unknown ? "protection unknown" : "unprotected";
             yield return $"{state}: {Names(same)} ({same.Key.Meaning})";
         }
+
+        foreach (var zone in verdicts.Where(v => v.Zone is not null).GroupBy(v => v.Zone!.Name).OrderBy(z => z.Key))
+        {
+            foreach (var same in zone.GroupBy(verdict => verdict.Zone!.Objection?.Reason))
+                yield return $"if zone {zone.Key} fails: {Names(same)} {Fate(same.Key, same.Key?.Meaning)}";
+        }
     }
 
     public static IEnumerable<string> Gaps(IReadOnlyCollection<GuestVerdict> verdicts) =>
@@ -52,7 +58,16 @@ internal static class VerdictText
         console.Write(table);
         foreach (var gap in Gaps([verdict]))
             console.WriteLine(gap);
+        if (verdict.Zone is var (zone, objection))
+            console.WriteLine($"If zone {zone} fails, it {Fate(objection?.Reason, objection?.Text)}");
     }
+
+    private static string Fate(Reason? against, string? why) => against?.State switch
+    {
+        null => "would restart, if the shared storage survives",
+        ProtectionState.Unknown => $"might stay down ({why})",
+        _ => $"would stay down ({why})",
+    };
 
     private static string Names(IEnumerable<GuestVerdict> verdicts) =>
         string.Join(", ", verdicts.Take(MostNamed).Select(verdict => verdict.Id))

@@ -100,7 +100,7 @@ internal static class Samples
         };
 
     private static readonly AffinityRule _rule =
-        new(new RuleName("keep-apart"), AffinityKind.Apart, Strict: true, [_vm, ResourceId.Vm(101)]);
+        new(new RuleName("keep-apart"), AffinityKind.Apart, Strict: true, [_vm, ResourceId.Vm(101)]) { ByZone = true };
 
     private static readonly OwnGuests _found = new(_pve1, [new FoundGuest("web01", _definition) { HasId = true, IsPartial = true, Losses = ["sound"], Obstacle = "It has a TPM" }]);
 
@@ -476,6 +476,8 @@ internal static class Samples
         new WithdrawStop(_vm),
         new RestartResource(_vm),
         new DismissRolling(),
+        new SetZones(new([new(_pve1, new("room-a"))])),
+        new SetOptions(AdmissionControl: true, ReservesZone: true),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },
         new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true },
         new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true, UsesWatchdog = true },

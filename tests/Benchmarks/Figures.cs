@@ -10,6 +10,7 @@ internal static class Figures
     [
         new("scale-recovery-32-5000", "ms", false, () => ScaleFigures.Recovery(nodes: 32, resources: 5_000, isRuled: false)),
         new("scale-recovery-32-5000-ruled", "ms", false, () => ScaleFigures.Recovery(nodes: 32, resources: 5_000, isRuled: true)),
+        new("scale-recovery-32-5000-zoned", "ms", false, () => ScaleFigures.Recovery(32, 5_000, true, zones: 8)),
         new("scale-recovery-100-20000", "ms", false, () => ScaleFigures.Recovery(nodes: 100, resources: 20_000, isRuled: false)),
         new("scale-recovery-100-20000-ruled", "ms", false, () => ScaleFigures.Recovery(nodes: 100, resources: 20_000, isRuled: true)),
         new("scale-adopt-32-5000", "ms", false, () => ScaleFigures.Adoption(nodes: 32, resources: 5_000)),

@@ -31,6 +31,8 @@ internal static class OperatorTexts
             + string.Join(", ", c.Group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}")))
             + (c.Group.Restricted ? " (restricted)" : ""),
         RemoveGroup c => $"remove group {c.Name}",
+        PutAffinity { Rule.ByZone: true } c =>
+            $"keep {string.Join(", ", c.Rule.Resources)} in different zones ({c.Rule.Name})",
         PutAffinity c =>
             $"keep {string.Join(", ", c.Rule.Resources)} "
             + $"{(c.Rule.Kind == AffinityKind.Together ? "together" : "apart")} ({c.Rule.Name})",
@@ -200,6 +202,6 @@ internal static class OperatorTexts
     }
 
     private static string Summary(ClusterOptions options) =>
-        $"admission control {(options.AdmissionControl ? "on" : "off")}, automatic protection "
+        $"admission control {options.Admission}, automatic protection "
         + (options.AutoProtect ? FormattableString.Invariant($"after {options.AutoProtectAfter.TotalSeconds:0} s") : "off");
 }

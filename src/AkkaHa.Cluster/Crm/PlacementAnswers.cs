@@ -61,12 +61,13 @@ internal static class PlacementAnswers
 
     public static object Of(PlanRequest request, ClusterState state, Verdicts verdicts)
     {
-        var unknown = request.Fail.Where(n => !state.KnowsNode(n)).ToList();
+        var unknown = request.Fail.Where(n => !state.KnowsNode(n) && !state.Zones.IsZone(n)).ToList();
         if (unknown.Count > 0 || request.Fail.IsEmpty)
         {
             return new CommandRefused(
                 $"{(unknown.Count > 0 ? $"{string.Join(", ", unknown)} is not a cluster node" : "no node given")}; "
-                + $"expected one or more of {string.Join(", ", state.Nodes.Keys)}.")
+                + $"expected one or more of {string.Join(", ", state.Nodes.Keys)}"
+                + (state.Zones.IsEmpty ? "." : $", or of the zones {string.Join(", ", state.Zones.Members.Keys)}."))
             { IsInputWrong = true };
         }
 

@@ -60,7 +60,8 @@ internal sealed class StatusReport(
             Nodes =
             [
                 .. local.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
-                    .Select(n => Node(state, view, crm, observed, fencing, n)),
+                    .Select(n => Node(state, view, crm, observed, fencing, n) with { Zone = state.Zones.Of(n) })
+                    .OrderBy(n => n.Zone),
             ],
             Resources =
             [

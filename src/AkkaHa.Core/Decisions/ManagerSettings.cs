@@ -70,6 +70,9 @@ internal sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// <summary>Whether a fence level can power the node off and on.</summary>
     public bool CanSwitch(NodeName node) => Fenceable?.Contains(node) != false && !Unswitchable.Contains(node);
 
+    /// <summary>The configured zones. Decisions read their copy in the state.</summary>
+    internal ZoneMap Zones { get; init; } = ZoneMap.None;
+
     /// <summary>The shutdown policy that a new cluster begins with.</summary>
     internal ShutdownPolicy InitialShutdownPolicy { get; init; }
 

@@ -104,6 +104,8 @@ internal sealed record ClusterState : IStateSnapshot
     public ImmutableSortedDictionary<GroupName, ResourceGroup> Groups { get; init; } =
         ImmutableSortedDictionary<GroupName, ResourceGroup>.Empty;
 
+    public ZoneMap Zones { get; init; } = ZoneMap.None;
+
     /// <summary>The affinity rules.</summary>
     public RuleBook Affinity { get; init; } = RuleBook.Empty;
 

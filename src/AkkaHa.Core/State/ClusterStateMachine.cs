@@ -55,6 +55,7 @@ internal static class ClusterStateMachine
             SetFreezeTerms c => c.Apply(state, entry),
             ConfirmStorageFence c => c.Apply(state, entry),
             CommitConfig c => c.Apply(state),
+            SetZones c => state with { Zones = c.Zones },
             AddNode c => c.Apply(state),
             RemoveNode c => c.Apply(state),
             AddResource c => OperatorTransitions.Apply(state, entry, c),

@@ -26,6 +26,7 @@ internal static class RequiredLevels
         SetResource { Definition.IsExemptFromBalancing: true } => FeatureLevel.Release06,
         NoteAlert or { ProposedAt: not null } => FeatureLevel.Release06,
 
+        SetZones or PutAffinity { Rule.ByZone: true } or SetOptions { ReservesZone: true } => FeatureLevel.Release06,
         StopDaemon => FeatureLevel.Release06,
         RestartResource => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,

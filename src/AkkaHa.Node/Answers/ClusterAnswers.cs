@@ -15,7 +15,8 @@ internal static class ClusterAnswers
     public static SetOptions ToCommand(AutomationChange change) => new(
         change.AdmissionControl,
         change.AutoProtect,
-        Time.FromApi(change.AutoProtectAfterSeconds, "autoProtectAfterSeconds"));
+        Time.FromApi(change.AutoProtectAfterSeconds, "autoProtectAfterSeconds"),
+        change.ReserveZone);
 
     public static ClusterShutdown Of(ShutdownStatus status) => status.Plan is not { } plan
         ? new(null, 0, 0, 0, PowerOff: false, [])
@@ -32,7 +33,10 @@ internal static class ClusterAnswers
         reply.Options.AutoProtect,
         reply.Options.AutoProtectAfter.TotalSeconds,
         reply.Skipped.ConvertAll(
-            guest => new UnprotectedGuest(guest.Name, guest.Node.Value, guest.Kind.Word(), guest.Reason)));
+            guest => new UnprotectedGuest(guest.Name, guest.Node.Value, guest.Kind.Word(), guest.Reason)))
+    {
+        ReserveZone = reply.Options.ReservesZone,
+    };
 
     private static ClusterShutdownStage StageOf(ShutdownStage stage, bool isFinished) => new(
         [.. stage.Guests.Keys.Select(id => $"{id}")],

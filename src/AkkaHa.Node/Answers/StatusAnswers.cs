@@ -29,7 +29,10 @@ internal static class StatusAnswers
         p.Remedy is { } r ? $"{r.Command}  # {r.Why}" : "", p.MutedUntil);
 
     private static NodeStatus Of(Operators.NodeStatus n) =>
-        new(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason);
+        new(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason)
+        {
+            Zone = n.Zone?.Value,
+        };
 
     private static ResourceStatus Of(Operators.ResourceStatus r) =>
         new(r.Id.ToString(), r.Name, r.Requested, r.ShownState, r.Node?.Value, r.Reason)
@@ -93,6 +96,7 @@ internal static class StatusAnswers
         {
             Kind = (AffinityKind)rule.Kind,
             Strict = rule.Strict,
+            Zones = rule.ByZone,
             Resources = [.. rule.Resources.Select(id => id.ToString())],
         });
 }

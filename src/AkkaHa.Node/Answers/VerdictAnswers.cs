@@ -19,6 +19,9 @@ internal static class VerdictAnswers
             NotCovered = verdict.Gap is null
                 ? null
                 : string.Join(", and ", verdict.Gaps.Select(gap => gap.Reason.NotCovered)),
+            Zone = verdict.Zone?.Name.Value,
+            ZoneState = verdict.Zone?.State.Word(),
+            ZoneProblem = verdict.Zone is null ? null : verdict.Zone.Objection?.Text ?? "",
             EvidenceAgeSeconds = Seconds(verdict.OldestEvidence),
         };
 

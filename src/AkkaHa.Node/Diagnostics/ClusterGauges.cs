@@ -54,6 +54,7 @@ internal static class ClusterGauges
         new("akkaha_resource_info", "The name, node and states of a resource.", s => s.Status.Resources.Select(Info)),
         OfVerdicts("akkaha_resource_protected", "Whether a resource is known to fail over.", Protected),
         OfVerdicts("akkaha_resource_protection_info", "The state, reason and target of a resource's verdict.", Info),
+        new("akkaha_resource_zone_protected", "Whether a resource is known to survive its zone.", ZoneProtected),
         new("akkaha_rehearsal_info", "The result and target of a guest's rehearsal.", s => s.Rehearsals.Select(Info)),
         OfRehearsals(
             "akkaha_rehearsal_timestamp_seconds", "When a guest was rehearsed.", r => r.Date?.ToUnixTimeSeconds()),
@@ -69,7 +70,9 @@ internal static class ClusterGauges
         new(name, help, sample => [Tagged(read(sample.Status))]);
 
     private static ClusterGauge OfNodes(string name, string help, Func<NodeStatus, bool> read) =>
-        new(name, help, sample => sample.Status.Nodes.Select(n => Tagged(Bit(read(n)), ("node", n.Name.Value))));
+        new(name, help, sample => sample.Status.Nodes.Select(n => n.Zone is { } zone
+            ? Tagged(Bit(read(n)), ("node", n.Name.Value), ("zone", zone.Value))
+            : Tagged(Bit(read(n)), ("node", n.Name.Value))));
 
     private static ClusterGauge OfResources(string name, string help, Func<ResourceStatus, bool> read) =>
         new(name, help, sample => sample.Status.Resources.Select(r => Tagged(Bit(read(r)), ("resource", $"{r.Id}"))));
@@ -91,6 +94,12 @@ internal static class ClusterGauges
             let value = read(guest)
             where value is not null
             select Tagged((long)Math.Ceiling(value.Value), ("resource", guest.Id)));
+
+    private static IEnumerable<Measurement<long>> ZoneProtected(ClusterSample sample) =>
+        from guest in sample.Status.Resources
+        let zone = guest.Verdict?.Zone
+        where zone is not null
+        select Tagged(Bit(zone.Objection is null), ("resource", $"{guest.Id}"), ("zone", zone.Name.Value));
 
     private static Measurement<long> Protected(GuestVerdict verdict) =>
         Tagged(Bit(verdict.State == ProtectionState.Protected), ("resource", $"{verdict.Id}"));

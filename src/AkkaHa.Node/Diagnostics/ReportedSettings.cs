@@ -16,7 +16,7 @@ internal static class ReportedSettings
     // The keys of nodes, storages and fence devices, which reference.conf does not list.
     private static readonly FrozenSet<string> HarmlessKeys =
     [
-        "address", "second-address", "votes", "role", "after-fence",
+        "address", "second-address", "votes", "role", "zone", "after-fence",
         "type", "path", "shared", "mount-point", "nodes", "records-in", "image-locks", "release-locks",
         "pool", "namespace", "monitors", "keyring", "config-file", "portal", "target", "initiator-name",
         "agent", "host", "port", "user", "cipher", "interface", "privilege", "packet-retries", "uuid", "fingerprint",

@@ -140,7 +140,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
             new RuleName(name),
             (Core.Model.AffinityKind)rule.Kind,
             rule.Strict,
-            [.. rule.Resources.Select(ResourceId.Parse)])),
+            [.. rule.Resources.Select(ResourceId.Parse)])
+        {
+            ByZone = rule.Zones,
+        }),
         stop);
 
     public Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop) =>

@@ -18,7 +18,10 @@ internal static class SettingsDiff
         ("akkaha.nodes", (now, next) => now with
         {
             // A member's address and roles are fixed when its actor system starts.
-            Nodes = next.Nodes.SetItems(now.Nodes.Where(node => next.Nodes.ContainsKey(node.Key))),
+            Nodes = next.Nodes.SetItems(
+                from node in now.Nodes
+                where next.Nodes.ContainsKey(node.Key)
+                select KeyValuePair.Create(node.Key, node.Value with { Zone = next.Nodes[node.Key].Zone })),
             SwitchedOnAgain = next.SwitchedOnAgain,
         }),
         ("akkaha.storage", (now, next) => now with { Storages = next.Storages }),

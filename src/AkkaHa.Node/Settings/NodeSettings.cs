@@ -25,6 +25,8 @@ internal sealed record PeerSettings(NodeName Name, string Host, int Port, int Vo
     /// <summary>Its address on the second cluster link; null without one.</summary>
     public IPAddress? SecondAddress { get; init; }
 
+    public ZoneName? Zone { get; init; }
+
     /// <summary>The names that its certificate may carry: its node name, then its addresses.</summary>
     public ImmutableList<string> Names => SecondAddress is null ? [Name.Value, Host] : [Name.Value, Host, SecondAddress.ToString()];
 }
@@ -296,6 +298,9 @@ internal sealed record NodeSettings
 
     /// <summary>The nodes that only vote.</summary>
     public ImmutableSortedSet<NodeName> Arbiters => [.. Nodes.Values.Where(n => n.IsArbiter).Select(n => n.Name)];
+
+    public ZoneMap Zones => new(
+        from node in Nodes.Values where node.Zone is not null select KeyValuePair.Create(node.Name, node.Zone!.Value));
 
     /// <summary>This node's own entry.</summary>
     public PeerSettings Self => Nodes[Node];

@@ -169,7 +169,15 @@ internal static class SettingsReader
             nodes[name] = new PeerSettings(name, host, port, votes, isArbiter)
             {
                 SecondAddress = NetworkSettingsReader.SecondAddress(section, host),
+                Zone = section.Has("zone") ? Zone(section) : null,
             };
+        }
+
+        // Commands take a zone in place of a node, so one name must not mean different nodes.
+        foreach (var zone in nodes.Values.Where(n => n.Zone is not null).GroupBy(n => n.Zone!.Value.Value))
+        {
+            if (nodes.ContainsKey(new(zone.Key)) && zone.FirstOrDefault(n => n.Name.Value != zone.Key) is { } other)
+                throw root.Wrong($"nodes.{other.Name}.zone", $"is {zone.Key}, which is the name of another node");
         }
 
         var voters = nodes.Values.Count(n => n.Votes > 0);
@@ -189,6 +197,10 @@ internal static class SettingsReader
                 "nodes",
                 $"gives {string.Join(" and ", twice.Select(n => n.Name))} the same address {twice.Key.Host}:{twice.Key.Port}");
     }
+
+    private static ZoneName Zone(Section node) => node.Text("zone") is var name && NodeName.IsValid(name)
+        ? new(name)
+        : throw node.Wrong("zone", $"is '{name}'; expected 1 to 63 letters, digits or '-', such as rack-1");
 
     private static (string Host, int Port) Endpoint(Section node)
     {

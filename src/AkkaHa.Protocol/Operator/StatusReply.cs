@@ -33,6 +33,8 @@ internal sealed record NodeStatus(
 
     internal NodeFacts Facts { get; init; }
 
+    internal ZoneName? Zone { get; init; }
+
     /// <summary>How many guests run there without HA.</summary>
     internal int UnmanagedGuests { get; init; }
 }

@@ -29,6 +29,8 @@ public sealed class SettingsDiffTests
     [Theory]
     [InlineData("nodes.d.address = \"127.0.0.1:4\"")]
     [InlineData("nodes.b.after-fence = on")]
+    [InlineData("nodes.b.zone = rack-1")]
+    [InlineData("nodes.b.zone = b")]
     [InlineData("storage.nfs { type = dir, path = /tmp }")]
     [InlineData("fencing.devices.night.type = manual")]
     [InlineData("fencing.nodes.b = [[staff]]")]
@@ -42,6 +44,14 @@ public sealed class SettingsDiffTests
         Assert.Empty(SettingsDiff.NeedRestart(_running, _running, next));
         Assert.Empty(Differences(SettingsDiff.Merge(_running, next), next));
     }
+
+    [Theory]
+    [InlineData("a", "the name of another node")]
+    [InlineData("\"rack 1\"", "letters, digits or '-'")]
+    public void A_zone_whose_name_commands_could_not_take_is_refused(string zone, string why) => Assert.Contains(
+        why,
+        Assert.Throws<SettingsException>(() => SettingsReader.Read($"{Cluster}akkaha.nodes.b.zone = {zone}", "test"))
+            .Message);
 
     [Fact]
     public void Every_number_and_flag_either_takes_effect_or_is_said_to_need_a_restart()

@@ -14,9 +14,10 @@ internal static class ScaleFigures
     /// Milliseconds from the loss of a node until all its guests are ordered elsewhere, including all decisions and
     /// state updates.
     /// </summary>
-    public static Task<IReadOnlyList<double>> Recovery(int nodes, int resources, bool isRuled)
+    public static Task<IReadOnlyList<double>> Recovery(int nodes, int resources, bool isRuled, int zones = 0)
     {
         var world = ScaleWorld.Running(nodes, resources, isRuled);
+        world = zones > 0 ? world.Zoned(zones) : world;
         return Samples(world, static one => one.Recover(1), static one => one.Deciding + one.Applying);
     }
 

@@ -125,6 +125,18 @@ internal sealed class ScaleWorld
         }
     }
 
+    /// <summary>The same with node i in zone i mod <paramref name="zones"/>, and all rules applied to zones.</summary>
+    public ScaleWorld Zoned(int zones)
+    {
+        var map = new ZoneMap(
+            _state.Nodes.Keys.Select(node => KeyValuePair.Create(node, new ZoneName($"z{IndexOf(node) % zones}"))));
+        var rules = RuleBook.Of(_state.Affinity.Select(rule => rule with { ByZone = true }));
+        return new(_state with { Zones = map, Affinity = rules }, _seen, _epoch)
+        {
+            _settings = _settings with { Zones = map },
+        };
+    }
+
     private static ScaleWorld Empty(int nodes, int resources)
     {
         var voters = Enumerable.Range(0, 3).Select(i => new Voter(NameOf(i), Guid.NewGuid(), 1)).ToImmutableSortedDictionary(v => v.Node, v => v);

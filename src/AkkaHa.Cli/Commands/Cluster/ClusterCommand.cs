@@ -21,7 +21,8 @@ internal static class ClusterCommand
     {
         var admission = new Option<string?>("--admission-control")
         {
-            Description = "on or off: refuse changes that would leave a guest without a failover target.",
+            Description = "on, off or zone: refuse changes that would leave a guest without a failover target, "
+                + "or without one outside its zone.",
         };
         var protect = new Option<string?>("--auto-protect")
         {
@@ -33,7 +34,10 @@ internal static class ClusterCommand
         {
             bool? Switch(Option<string?> option) =>
                 parsed.GetValue(option) is { } text ? OptionValues.OnOff(text, option.Name) : null;
-            var change = new SetOptions(Switch(admission), Switch(protect), Input.Duration(parsed, after));
+            bool? reservesZone = parsed.GetValue(admission) is { } mode ? mode == "zone" : null;
+            var change = new SetOptions(
+                reservesZone == true ? true : Switch(admission), Switch(protect), Input.Duration(parsed, after),
+                reservesZone);
             return change == new SetOptions()
                 ? throw new FormatException("Nothing to set. See 'akkaha cluster set --help'.")
                 : change;
@@ -58,8 +62,8 @@ internal static class ClusterCommand
 
     private static void Write(OptionsReply reply)
     {
-        var (admits, protects, after) = reply.Options;
-        Console.WriteLine($"Admission control:    {(admits ? "on" : "off")}");
+        var (_, protects, after) = reply.Options;
+        Console.WriteLine($"Admission control:    {reply.Options.Admission}");
         Console.WriteLine(
             $"Automatic protection: {(protects ? $"on, after {GuestPropertyTable.Seconds(after)}" : "off")}");
         if (reply.Skipped.IsEmpty)

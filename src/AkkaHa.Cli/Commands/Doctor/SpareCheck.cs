@@ -1,3 +1,5 @@
+using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -29,11 +31,28 @@ internal static class SpareCheck
                     findings.Add(new Finding(true, problem));
             }
 
-            return findings.Count > 0 ? findings : [new Finding(false, "Any one node may fail: its guests fit on the others.")];
+            if (findings.Count == 0)
+                findings.Add(new Finding(false, "Any one node may fail: its guests fit on the others."));
+            return [.. findings, .. OfZones(settings, status)];
         }
         catch (OperatorException e)
         {
             return [new Finding(false, $"Spare capacity was not checked: {e.Message}") { IsOpen = true }];
+        }
+    }
+
+    internal static IEnumerable<Finding> OfZones(NodeSettings settings, StatusReply status)
+    {
+        var votes = ZoneVotes.Advice(settings.Zones, settings.Voters, settings.Arbiters).ToDictionary();
+        foreach (var zone in settings.Zones.Members.Keys)
+        {
+            var stranded = status.Resources
+                .FindAll(guest => guest.Verdict is { IsWaived: false, Zone.State: ProtectionState.Unprotected }
+                    && guest.Verdict.Zone.Name == zone);
+            yield return votes.TryGetValue(zone, out var advice) ? new(true, advice)
+                : stranded.IsEmpty ? new(false, $"Zone {zone} may fail, if the shared storage survives.")
+                : new(true, $"If zone {zone} fails, {string.Join(", ", stranded.Select(guest => guest.Id))} would stay "
+                    + $"down. Run 'akkaha plan --fail {zone}' for the reason.");
         }
     }
 }

@@ -28,12 +28,16 @@ internal static class AffinityCommands
         {
             Description = "Ignore the rule when it would prevent a guest from running.",
         };
+        var zones = new Option<bool>("--zones") { Description = "For apart: keep the guests in different zones." };
         const string Description = "Add an affinity rule. Guests that violate it are moved.";
-        return OperatorCommand.Submitting("add", Description, [name, kind, resources], [soft], parsed =>
+        return OperatorCommand.Submitting("add", Description, [name, kind, resources], [soft, zones], parsed =>
             new PutAffinity(new AffinityRule(
                 new RuleName(parsed.GetValue(name)!), Kind(parsed.GetValue(kind)!), !parsed.GetValue(soft),
                 [.. parsed.GetValue(resources)!.SelectMany(r => r.Split(',', StringSplitOptions.RemoveEmptyEntries))
-                    .Select(Input.Resource)])));
+                    .Select(Input.Resource)])
+            {
+                ByZone = parsed.GetValue(zones),
+            }));
     }
 
     private static Command Remove()
@@ -58,7 +62,8 @@ internal static class AffinityCommands
             {
                 table.AddText(
                     rule.Name.Value, rule.Strict ? "strict" : "soft",
-                    rule.Kind == AffinityKind.Together ? "together" : "apart", string.Join(' ', rule.Resources));
+                    rule.Kind == AffinityKind.Together ? "together" : rule.ByZone ? "apart by zone" : "apart",
+                    string.Join(' ', rule.Resources));
             }
 
             AnsiConsole.Write(table);

@@ -42,7 +42,7 @@ internal static class PlacementCommands
     {
         var fail = new Option<string>("--fail")
         {
-            Description = "The nodes assumed to fail, comma-separated.",
+            Description = "The nodes or zones assumed to fail, comma-separated.",
             Required = true,
         };
         const string Description =

@@ -12,6 +12,7 @@ using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
@@ -46,6 +47,7 @@ internal static class Manager
         Level,
         new("exemptions", Exemptions) { IsUnchecked = true },
         new("initial policy", InitialPolicy),
+        new("zones", Zones),
         new(
             "nodes",
             // Disk writers come first: the report of a node that leaves or is lost is discarded.
@@ -151,6 +153,10 @@ internal static class Manager
         state.Nodes.IsEmpty && state.ShutdownPolicy != settings.InitialShutdownPolicy
             ? [new SetShutdownPolicy(settings.InitialShutdownPolicy)]
             : [];
+
+    // A drill ends with the zones that it began with.
+    private static IEnumerable<LogCommand> Zones(ClusterState state, Observations seen, ManagerSettings settings) =>
+        state.Zones.Equals(settings.Zones) || state.OpenDrill is not null ? [] : [new SetZones(settings.Zones)];
 
     private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen, ManagerSettings _) =>
         from proof in seen.Proofs

@@ -22,6 +22,11 @@ internal static class Suspects
             || state.OpenDrill is not null || !state.IsArmed;
         if (state.FeatureLevel < FeatureLevel.Release06 || settings.FlapLimit == 0 || !node.IsOnline || isPlanned)
             return false;
+        // A guest takes down one host, and not a whole zone at once.
+        var zone = state.Zones.Around(node.Name).Where(state.Nodes.ContainsKey).ToList();
+        if (zone.Count(host => state.Nodes[host].Condition != NodeCondition.Offline) > 1
+            && !seen.Reached.Overlaps(zone.Where(host => host != node.Name)))
+            return false;
         var lastOrder = state.Resources.Values.Where(guest => guest.Owner?.Node == node.Name)
             .Max(guest => (long?)guest.Token.Index);
         return lastOrder is { } index && (wasWatched || state.Nodes.Values.Any(other => HasStayedUp(other, index)));

@@ -10,14 +10,17 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <summary>Finds the problems that refuse or stop rolling maintenance.</summary>
 internal static class RollingChecks
 {
-    /// <summary>Fills in the defaults. The CRM's node comes last, so that the CRM moves only once.</summary>
+    /// <summary>Fills in the defaults. It goes zone by zone, and ends at the CRM's node so that it moves once.</summary>
     public static BeginRolling Complete(ClusterState state, BeginRolling request, Observations seen)
     {
         var hosts = state.Nodes.Values.Where(node => !node.Maintenance).Select(node => node.Name);
+        var crm = seen.Epoch.Node;
+        var ordered = hosts.OrderBy(state.Zones.Around(crm).Contains).ThenBy(state.Zones.Of)
+            .ThenBy(node => node == crm);
         return request with
         {
             At = seen.Clock,
-            Nodes = request.Nodes.IsEmpty ? [.. hosts.OrderBy(node => node == seen.Epoch.Node)] : request.Nodes,
+            Nodes = request.Nodes.IsEmpty ? [.. ordered] : request.Nodes,
         };
     }
 
@@ -27,7 +30,8 @@ internal static class RollingChecks
             return refusal;
         var inService = request.Nodes.Aggregate(state, (s, node) => s.With(s.Nodes[node] with { Maintenance = false }));
         var problem = OfCluster(state, request.Nodes, excused: null) ?? request.Nodes
-            .Select(node => OfQuorum(state, request, node, seen.Reached) ?? OfGuests(inService, request, node, seen, limits))
+            .Select(node => OfQuorum(state, request, node, seen.Reached) ?? OfZones(state, node)
+                ?? OfGuests(inService, request, node, seen, limits))
             .FirstOrDefault(found => found is not null);
         return problem is null ? null : $"Rolling maintenance cannot start: {problem}.";
     }
@@ -48,6 +52,14 @@ internal static class RollingChecks
             ? $"{guest.Id} is in error; see 'akkaha explain {guest.Id}'"
             : null;
     }
+
+    /// <summary>Hosts of two zones must not be down at once: each may hold what the other one needs.</summary>
+    public static string? OfZones(ClusterState state, NodeName next) => (
+        from host in state.Nodes.Values
+        let zone = state.Zones.Of(host.Name)
+        where !host.IsOnline && zone is not null && state.Zones.Of(next) is { } own && own != zone
+        select $"{host.Name} in zone {zone} is {host.Condition.Word()}, and {next} is in another zone")
+        .FirstOrDefault();
 
     public static string? OfQuorum(
         ClusterState state, BeginRolling request, NodeName node, ImmutableSortedSet<NodeName> voting) =>

@@ -67,7 +67,8 @@ internal sealed class RollingSteps(ClusterState state, RollingRun run, Observati
     }
 
     private string? ProblemAhead() => run.Phase < RollingPhase.Rebooting
-        ? QuorumProblem() ?? RollingChecks.OfGuests(state, run.Request, run.Node, seen, limits)
+        ? QuorumProblem() ?? RollingChecks.OfZones(state, run.Node)
+            ?? RollingChecks.OfGuests(state, run.Request, run.Node, seen, limits)
         : null;
 
     private string? QuorumProblem() => RollingChecks.OfQuorum(state, run.Request, run.Node, seen.Reached.Except(Silent));

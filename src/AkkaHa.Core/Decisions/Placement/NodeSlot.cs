@@ -29,6 +29,9 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
     /// <summary>The guests there that may crash their hosts.</summary>
     public ImmutableHashSet<ResourceId> Suspects { get; set; } = [];
 
+    /// <summary>The indexes of the nodes of its zone, once a rule has asked for them.</summary>
+    public int[]? Zone { get; set; }
+
     public int Starting { get; private set; }
 
     public bool TakesStarts => Starting < settings.StartLimit(report?.HostCpus ?? 0);

@@ -147,7 +147,10 @@ internal sealed partial class PlacementRound
                 continue;
             foreach (var id in rule.Resources)
             {
-                if (id != resource.Id && _state.Resources.TryGetValue(id, out var other) && Occupies(other, slot))
+                if (id == resource.Id || !_state.Resources.TryGetValue(id, out var other))
+                    continue;
+                if (Occupies(other, slot)
+                    || (rule.ByZone && SlotsOf(other).Any(host => ZoneOf(_slots[host]).Contains(slot.Index))))
                     return true;
             }
         }

@@ -56,6 +56,9 @@ internal sealed partial class PlacementRound
         Obstacle.Restricted => $"{resource.Id} {_state.GroupOf(resource.Definition)!.Restriction}",
         Obstacle.StorageMissing => $"it does not have the storage {Storage(resource, slot)}",
         Obstacle.StorageDown => $"it cannot access storage {Storage(resource, slot)}",
+        Obstacle.Apart when view.Apart[slot.Index] is var other && _state.Zones.Of(slot.Name) is { } zone
+            && !SlotsOf(_state.Resources[other]).Contains(slot.Index) =>
+            $"its zone {zone} hosts {other}, which must be kept apart from {resource.Id}",
         Obstacle.Apart => $"it hosts {view.Apart[slot.Index]}, which must be kept apart from {resource.Id}",
         Obstacle.Together =>
             $"{resource.Id} must run together with "

@@ -28,6 +28,8 @@ internal sealed partial class PlacementRound
                         view.Apart.TryAdd(slot, id);
                     else
                         counted.Add(slot);
+                    if (rule.ByZone)
+                        KeepOutOfZone(view, rule, id, _slots[slot]);
                 }
             }
 
@@ -61,6 +63,23 @@ internal sealed partial class PlacementRound
         view.Unit = members.ToImmutable();
         return view;
     }
+
+    // The partner's own node counts twice, so a soft rule that gives way still separates the hosts.
+    private void KeepOutOfZone(RuleView view, AffinityRule rule, ResourceId partner, NodeSlot host)
+    {
+        foreach (var slot in ZoneOf(host))
+        {
+            if (rule.Strict)
+                view.Apart.TryAdd(slot, partner);
+            else
+                view.Soft[slot] = view.Soft.GetValueOrDefault(slot) + 1;
+        }
+    }
+
+    // A forecast leaves the guests of a failed node on it, where they occupy no zone.
+    private int[] ZoneOf(NodeSlot host) => host.Obstacle == Obstacle.Offline
+        ? []
+        : host.Zone ??= [.. _state.Zones.Around(host.Name).Where(_byName.ContainsKey).Select(n => _byName[n].Index)];
 
     /// <summary>The nodes on which a member of a unit counts. A moving member already counts on its target.</summary>
     private IEnumerable<int> UnitSlotsOf(ResourceRecord member) =>

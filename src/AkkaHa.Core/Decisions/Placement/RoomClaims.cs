@@ -16,6 +16,9 @@ internal static class RoomClaims
     // The proofs for two failed nodes arrive seconds apart. One that needs an operator must not keep others down.
     private static readonly TimeSpan ProofWait = TimeSpan.FromSeconds(30);
 
+    // The hosts of a zone are proven by their watchdogs, which takes up to a minute with the default timeouts.
+    private static readonly TimeSpan ZoneProofWait = TimeSpan.FromMinutes(2);
+
     public static Dictionary<ResourceId, RoomClaim> Reserve(
         ClusterState state, Observations seen, StartCheck check, PlacementRound round, bool isFull)
     {
@@ -23,7 +26,8 @@ internal static class RoomClaims
         if (state.Resources.Values.All(guest => guest.Definition.Importance == 0))
             return claims;
 
-        var down = state.Resources.Values.Where(guest => NeedsRoom(guest, seen) && !check.Nodes.Alive(guest.Id).Any());
+        var down = state.Resources.Values.Where(
+            guest => NeedsRoom(state, guest, seen) && !check.Nodes.Alive(guest.Id).Any());
         var finder = new RoomFinder(round, RoomFinder.ExpendableIn(state));
         foreach (var guest in PlacementPriority.ByImportance(state, down))
         {
@@ -46,11 +50,14 @@ internal static class RoomClaims
         return claims;
     }
 
-    private static bool NeedsRoom(ResourceRecord guest, Observations seen) => guest.IsWanted && guest.Actual switch
+    private static bool NeedsRoom(ClusterState state, ResourceRecord guest, Observations seen)
     {
-        ActualState.Fence => (seen.Clock - guest.AwaySince)?.Duration() < ProofWait,
-        var actual => actual == ActualState.Recovery,
-    };
+        if (guest is not { IsWanted: true, Actual: ActualState.Fence })
+            return guest is { IsWanted: true, Actual: ActualState.Recovery };
+        var awaitsWatchdog = guest.LastNode is { } host && state.Zones.Of(host) is not null
+            && state.Nodes.GetValueOrDefault(host) is { Terms.IsArmed: true, LeaseFreeSince: null };
+        return (seen.Clock - guest.AwaySince)?.Duration() < (awaitsWatchdog ? ZoneProofWait : ProofWait);
+    }
 
     private static bool NeedsOperator(StartBlocker blocker) => blocker.Remedy is not null;
 

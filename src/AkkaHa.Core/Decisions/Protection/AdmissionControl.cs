@@ -13,6 +13,8 @@ namespace AkkaHa.Core.Decisions.Protection;
 /// </summary>
 internal static class AdmissionControl
 {
+    private delegate Dictionary<ResourceId, CheckedTarget> Targets(TargetCheck check);
+
     private sealed record ExposedGuest(ResourceId Id, string Problem);
 
     public static string? Refusal(
@@ -28,12 +30,19 @@ internal static class AdmissionControl
         if (!state.Options.AdmissionControl || !commands.Any(MayNeedRoom))
             return null;
 
-        var before = Exposed(state, seen, settings).Select(guest => guest.Id).ToHashSet();
-        var after = Exposed(commands.Aggregate(state, WhatIf.Apply), seen, settings);
-        // A cluster that is short of room must accept what improves it, even if other guests are exposed then.
-        return after.Count >= before.Count && after.Find(guest => !before.Contains(guest.Id)) is { } exposed
-            ? $"{exposed.Id} would have no failover target ({exposed.Problem})"
-            : null;
+        var changed = commands.Aggregate(state, WhatIf.Apply);
+        string? NewlyExposed(Targets targets, string where)
+        {
+            var before = Exposed(state, seen, settings, targets).Select(guest => guest.Id).ToHashSet();
+            var after = Exposed(changed, seen, settings, targets);
+            // A cluster that is short of room must accept what improves it, even if other guests are exposed then.
+            return after.Count >= before.Count && after.Find(guest => !before.Contains(guest.Id)) is { } exposed
+                ? $"{exposed.Id} would have no failover target{where} ({exposed.Problem})"
+                : null;
+        }
+
+        return NewlyExposed(check => check.OfEachNode(), "")
+            ?? (state.Options.ReservesZone ? NewlyExposed(check => check.OfEachZone(), " outside its zone") : null);
     }
 
     private static bool MayNeedRoom(LogCommand command) => command
@@ -43,7 +52,8 @@ internal static class AdmissionControl
         or MoveResource;
 
     // Guests that are down count as running before and after a command, so a recovery is never refused.
-    private static List<ExposedGuest> Exposed(ClusterState state, Observations seen, PlacementSettings settings)
+    private static List<ExposedGuest> Exposed(
+        ClusterState state, Observations seen, PlacementSettings settings, Targets targets)
     {
         var unsettled =
             state.Resources.Values.Where(guest => guest.IsWanted && !IsSettled(guest)).Select(Unplaced).ToList();
@@ -64,7 +74,7 @@ internal static class AdmissionControl
         }
 
         forecast.AddRange(
-            from target in new TargetCheck(state, seen, settings).OfEachNode()
+            from target in targets(new TargetCheck(state, seen, settings))
             where target.Value.Refusal is not null
             select new ExposedGuest(target.Key, target.Value.Refusal!.Text));
         return forecast.FindAll(

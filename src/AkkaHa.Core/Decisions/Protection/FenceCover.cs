@@ -26,6 +26,12 @@ internal static class FenceCover
             : new(Reasons.WatchdogOnly, seen.ReportAge(host.Name));
     }
 
+    /// <summary>The answer if the host's BMC and PDUs lose power with it.</summary>
+    public static Answer WithoutDevices(NodeRecord host, Observations seen) => LostNodes.EndsByTime(host)
+        ? new(Reasons.ZoneWatchdog, seen.ReportAge(host.Name))
+        : new(Reasons.DeviceInZone, TimeSpan.Zero,
+            $"{host.Name} has no proving watchdog, and its fence devices would fail with its zone");
+
     private static Answer OfDevices(
         ClusterState state, NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen)
     {

@@ -33,6 +33,13 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
         .SelectMany(node => Check([node.Key], [.. node], explainsChoice: false))
         .ToDictionary(target => target.Forecast.Id);
 
+    /// <summary>The target of each guest in a zone if that zone failed.</summary>
+    public Dictionary<ResourceId, CheckedTarget> OfEachZone() => (
+        from zone in state.Zones.Members.Values
+        let guests = FailoverForecast.GuestsByNode(state).Where(node => zone.Contains(node.Key)).SelectMany(g => g)
+        from target in Check(zone, [.. guests], explainsChoice: false)
+        select target).ToDictionary(target => target.Forecast.Id);
+
     /// <summary>The targets if all of these nodes failed at once. Waiting guests compete for the room.</summary>
     public IEnumerable<CheckedTarget> If(ImmutableSortedSet<NodeName> failed)
     {

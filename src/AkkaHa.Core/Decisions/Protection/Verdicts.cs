@@ -27,6 +27,8 @@ internal sealed class Verdicts(
     public IEnumerable<GuestVerdict> OfEachNode(TargetForecast forecast)
     {
         var hosts = state.Nodes.Values.ToDictionary(node => node.Name, node => OfHost(node, [node.Name]));
+        var zones = state.Nodes.Values.Where(node => state.Zones.Of(node.Name) is not null).ToDictionary(
+            node => node.Name, node => OfHost(node, state.Zones.Around(node.Name), losesDevices: true));
         foreach (var guest in state.Resources.Values)
         {
             if (guest is not { IsWanted: true, Owner.Node: var host }
@@ -37,16 +39,27 @@ internal sealed class Verdicts(
                 continue;
             }
 
-            var target = forecast.Targets.GetValueOrDefault(guest.Id);
-            yield return Of(guest, hosts[host], target?.Forecast.From == host ? target : null, seen.Now - forecast.At);
+            GuestVerdict Judge(HostAnswers answers, IReadOnlyDictionary<ResourceId, CheckedTarget> targets)
+            {
+                var target = targets.GetValueOrDefault(guest.Id);
+                return Of(guest, answers, target?.Forecast.From == host ? target : null, seen.Now - forecast.At);
+            }
+
+            var own = Judge(hosts[host], forecast.Targets);
+            yield return state.Zones.Of(host) is { } zone
+                ? own with { Zone = new(zone, Judge(zones[host], forecast.ZoneTargets).Objection) }
+                : own;
         }
     }
 
-    /// <summary>The verdicts of the guests that need a new node if all of these nodes fail at once.</summary>
-    public FailurePlan If(ImmutableSortedSet<NodeName> failed)
+    /// <summary>The verdicts of the guests that need a new node if all of these fail at once.</summary>
+    /// <param name="names">Nodes, and zones. A zone takes its nodes' fence devices down too.</param>
+    public FailurePlan If(ImmutableSortedSet<NodeName> names)
     {
+        var dark = names.Where(state.Zones.IsZone).SelectMany(state.Zones.Resolve).ToHashSet();
+        ImmutableSortedSet<NodeName> failed = [.. names.SelectMany(state.Zones.Resolve)];
         var hosts = state.Nodes.Values.Where(node => failed.Contains(node.Name))
-            .ToDictionary(node => node.Name, node => OfHost(node, failed));
+            .ToDictionary(node => node.Name, node => OfHost(node, failed, dark.Contains(node.Name)));
         var nowhere = OfHost(null, failed);
         var moves =
             from target in new TargetCheck(state, seen, settings.Placement).If(failed)
@@ -63,7 +76,7 @@ internal sealed class Verdicts(
     private GuestVerdict Of(ResourceRecord guest, HostAnswers host, CheckedTarget? target, TimeSpan forecastAge)
     {
         var fencing = host.Fencing;
-        if (fencing is not null && fencing.Reason != Reasons.DeviceAndWatchdog
+        if (fencing is not null && fencing.Reason != Reasons.DeviceAndWatchdog && fencing.Reason != Reasons.ZoneWatchdog
             && StorageFences.InstanceOf(state, guest, settings) is not null)
             fencing = new(Reasons.StorageFence, seen.ReportAge(guest.Owner!.Value.Node));
         var (standby, start, room) = OfTarget(guest, target, forecastAge);
@@ -98,14 +111,16 @@ internal sealed class Verdicts(
             : new(guest.Id, host, [Now(Reasons.Disabled)]) { IsWaived = true };
     }
 
-    private HostAnswers OfHost(NodeRecord? host, ImmutableSortedSet<NodeName> failed)
+    private HostAnswers OfHost(NodeRecord? host, ImmutableSortedSet<NodeName> failed, bool losesDevices = false)
     {
         // What a host says against its own guest is a change that the other nodes lack.
         var changes = (host is null ? null : seen.ReportOf(host))?.Problems
             .Where(problem => problem.Kind == ProblemKinds.NoFailover) ?? [];
         return new(
             OfManagement(host), OfQuorum(failed),
-            host is null ? null : FenceCover.Of(state, host, failed, seen, settings),
+            host is null ? null
+                : losesDevices ? FenceCover.WithoutDevices(host, seen)
+                : FenceCover.Of(state, host, failed, seen, settings),
             changes.ToLookup(problem => problem.Subject));
     }
 

@@ -19,12 +19,13 @@ internal static class RuleProblems
         {
             var places = rule.Resources.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>()
                 .Where(r => r.Owner is not null)
-                .GroupBy(r => r.Owner!.Value.Node)
+                .GroupBy(r => rule.ByZone ? state.Zones.Around(r.Owner!.Value.Node)[0] : r.Owner!.Value.Node)
                 .ToList();
             if (rule.Kind == AffinityKind.Apart && places.FirstOrDefault(p => p.Count() > 1) is { } shared)
                 yield return new(ProblemKinds.RuleViolated, rule.Name.Value,
                     $"affinity {rule.Name} ({Strictness(rule)} apart) is violated: "
-                    + $"{string.Join(" and ", shared.Select(r => r.Id))} are both on {shared.Key}");
+                    + $"{string.Join(" and ", shared.Select(r => r.Id))} are both "
+                    + (rule.ByZone && state.Zones.Of(shared.Key) is { } zone ? $"in zone {zone}" : $"on {shared.Key}"));
             else if (rule.Kind == AffinityKind.Together && places.Count > 1)
                 yield return new(ProblemKinds.RuleViolated, rule.Name.Value,
                     $"affinity {rule.Name} ({Strictness(rule)} together) is violated: "

@@ -82,7 +82,8 @@ internal static class RuleRepair
             foreach (var id in rule.Resources)
             {
                 if (id != resource.Id && state.Resources.TryGetValue(id, out var other)
-                    && other.Occupies(node) && Stays(state, other, resource, node))
+                    && (rule.ByZone ? state.Zones.Around(node).Any(other.Occupies) : other.Occupies(node))
+                    && Stays(state, other, resource, node))
                     return $"{rule.Name} keeps it apart from {id}";
             }
         }
@@ -92,12 +93,16 @@ internal static class RuleRepair
 
     /// <summary>Of two guests that must be apart, the one that prefers the node stays, or else the lower ID.</summary>
     private static bool Stays(ClusterState state, ResourceRecord one, ResourceRecord other, NodeName node) =>
-        (Prefers(state, one, node), Prefers(state, other, node)) switch
+        (Prefers(state, one, Place(state, one, node)), Prefers(state, other, node)) switch
         {
             (true, false) => true,
             (false, true) => false,
             _ => one.Id.CompareTo(other.Id) < 0,
         };
+
+    // Under a rule for zones, the two may be on different nodes.
+    private static NodeName Place(ClusterState state, ResourceRecord resource, NodeName near) =>
+        resource.Occupies(near) ? near : state.Zones.Around(near).First(resource.Occupies);
 
     private static bool Prefers(ClusterState state, ResourceRecord resource, NodeName node) =>
         state.GroupOf(resource.Definition) is { } group

@@ -44,6 +44,14 @@ internal sealed record Answer(Reason Reason, TimeSpan? Age, string Detail = "")
     public string Text => Detail.Length > 0 ? Detail : Reason.Meaning;
 }
 
+/// <summary>Whether a guest would come back after the loss of its host's zone, with the fence devices there.</summary>
+/// <param name="Name">The zone.</param>
+/// <param name="Objection">The first of the worst answers; null if it would.</param>
+internal sealed record ZoneVerdict(ZoneName Name, Answer? Objection)
+{
+    public ProtectionState State => Objection?.Reason.State ?? ProtectionState.Protected;
+}
+
 /// <summary>Whether a guest would come back after a failure. Every interface shows this, and judges nothing.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="Host">Its node; null if it has none.</param>
@@ -52,6 +60,9 @@ internal sealed record GuestVerdict(ResourceId Id, NodeName? Host, ImmutableArra
 {
     /// <summary>The node that placement chooses, even if the guest would never get there.</summary>
     public NodeName? Placed { get; init; }
+
+    /// <summary>Null if its host has no zone, and in a plan. It does not count for <see cref="State"/>.</summary>
+    public ZoneVerdict? Zone { get; init; }
 
     /// <summary>The expendable guests that would be shut down for it.</summary>
     public ImmutableList<ResourceId> Displaced { get; init; } = [];

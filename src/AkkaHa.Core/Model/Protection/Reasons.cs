@@ -78,6 +78,15 @@ internal static class Reasons
             NotCovered = "a power cut or hang while the host's daemon is stopped",
         });
 
+    public static Reason ZoneWatchdog { get; } =
+        Add(new("zone-watchdog", Fencing, Protected, "the host's watchdog proves it off without any device")
+        {
+            NotCovered = "a shared storage that fails with the zone",
+        });
+
+    public static Reason DeviceInZone { get; } = Add(
+        new("device-in-zone", Fencing, Unprotected, "the host has no proving watchdog, and devices fail with a zone"));
+
     public static Reason DeviceUntested { get; } =
         Add(new("device-untested", Fencing, Unknown, "the host's fence device has no recent test"));
 

@@ -20,11 +20,16 @@ internal enum AffinityKind
 internal sealed record AffinityRule(
     RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
 {
+    /// <summary>Whether it keeps its resources in different zones, and not only on different nodes.</summary>
+    public bool ByZone { get; init; }
+
     /// <summary>Compares by value.</summary>
     public bool IsSameAs(AffinityRule other) =>
-        Name == other.Name && Kind == other.Kind && Strict == other.Strict && Resources.SetEquals(other.Resources);
+        (Name, Kind, Strict, ByZone) == (other.Name, other.Kind, other.Strict, other.ByZone)
+        && Resources.SetEquals(other.Resources);
 
     /// <summary>The rule as operators write it: <c>strict apart vm:100 vm:101</c>.</summary>
     public string Describe() =>
-        $"{(Strict ? "strict" : "soft")} {(Kind == AffinityKind.Together ? "together" : "apart")} {string.Join(' ', Resources)}";
+        $"{(Strict ? "strict" : "soft")} {(Kind == AffinityKind.Together ? "together" : "apart")} "
+        + $"{(ByZone ? "by zone " : "")}{string.Join(' ', Resources)}";
 }

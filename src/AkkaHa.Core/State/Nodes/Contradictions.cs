@@ -52,7 +52,7 @@ internal static class Contradictions
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"{rule.Name} keeps {rule.Resources.Count} resources apart, but the cluster and its restricted groups "
-                + $"have too few nodes");
+                + $"have too few {(rule.ByZone ? "zones" : "nodes")}");
     }
 
     private static ImmutableSortedSet<NodeName> Allowed(
@@ -68,9 +68,12 @@ internal static class Contradictions
         return nodes;
     }
 
-    /// <summary>Whether each resource of the rule can have its own node, found by bipartite matching.</summary>
+    /// <summary>Whether each resource of the rule can have its own node or zone, found by bipartite matching.</summary>
     private static bool HaveNodesOfTheirOwn(ClusterState state, AffinityRule rule, ImmutableSortedSet<NodeName> nodes)
     {
+        // The zone of an arbiter takes no guest.
+        if (rule.ByZone)
+            nodes = nodes.Intersect(state.Nodes.Keys);
         if (rule.Resources.Count > nodes.Count)
             return false;
         var takenBy = new Dictionary<NodeName, ResourceId>();
@@ -79,8 +82,9 @@ internal static class Contradictions
         bool Take(ResourceId id, HashSet<NodeName> tried)
         {
             var unit = state.Affinity.UnitOf(id);
-            foreach (var node in Allowed(state, unit.Length > 0 ? unit : [id], nodes))
+            foreach (var allowed in Allowed(state, unit.Length > 0 ? unit : [id], nodes))
             {
+                var node = rule.ByZone ? state.Zones.Around(allowed)[0] : allowed;
                 if (!tried.Add(node))
                     continue;
                 if (takenBy.TryGetValue(node, out var other) && !Take(other, tried))

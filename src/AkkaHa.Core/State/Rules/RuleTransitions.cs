@@ -66,6 +66,10 @@ internal static class RuleTransitions
                 : new Applied(state, $"{rule.Name}: the rule already exists ({known.Describe()}); remove it first.");
         }
 
+        if (rule is { ByZone: true, Kind: AffinityKind.Together })
+            return new Applied(state, $"{rule.Name}: only an apart rule can apply to zones.");
+        if (rule.ByZone && state.Zones.IsEmpty)
+            return new Applied(state, $"{rule.Name}: no node has a zone. Set akkaha.nodes.NODE.zone first.");
         if (rule.Resources.Count < 2)
             return new Applied(state, $"{rule.Name}: a rule needs at least two resources.");
         foreach (var id in rule.Resources)

@@ -34,6 +34,7 @@ internal static class RuleMapping
     public static AffinityRulePb ToWire(this AffinityRule rule)
     {
         var wire = new AffinityRulePb { Name = rule.Name.Value, Kind = (int)rule.Kind, Strict = rule.Strict };
+        wire.ByZone = rule.ByZone;
         wire.Resources.AddRange(rule.Resources.Select(r => r.ToString()));
         return wire;
     }
@@ -44,7 +45,19 @@ internal static class RuleMapping
             new RuleName(wire.Name),
             ModelMapping.Enum<AffinityKind>(wire.Kind),
             wire.Strict,
-            [.. wire.Resources.Select(ResourceId.Parse)]);
+            [.. wire.Resources.Select(ResourceId.Parse)])
+        {
+            ByZone = wire.ByZone,
+        };
+
+    public static ZonesPb ToWire(this ZoneMap zones) => new()
+    {
+        Labels = { zones.Labels.Select(label => new ZoneLabelPb { Node = label.Key.Value, Zone = label.Value.Value }) },
+    };
+
+    public static ZoneMap FromWire(this ZonesPb? wire) => wire is null
+        ? ZoneMap.None
+        : new(wire.Labels.Select(l => KeyValuePair.Create(ModelMapping.Node(l.Node), new ZoneName(l.Zone))));
 
     public static LogCommandPb ToWire(PutGroup command) => new()
     {

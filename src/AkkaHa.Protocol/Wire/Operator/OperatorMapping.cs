@@ -39,6 +39,7 @@ internal static class OperatorMapping
             Crm = n.IsCrm,
             Facts = (int)n.Facts,
             UnmanagedGuests = n.UnmanagedGuests,
+            Zone = n.Zone?.Value ?? "",
         }));
         wire.Resources.AddRange(status.Resources.Select(r => new ResourceStatusPb
         {
@@ -79,6 +80,7 @@ internal static class OperatorMapping
                 ModelMapping.Node(n.Name), n.Condition, n.Boot, n.Reason, n.Member, n.Reachable, n.Fence, n.Crm)
             {
                 Facts = (NodeFacts)n.Facts,
+                Zone = n.Zone.Length > 0 ? new(n.Zone) : null,
                 UnmanagedGuests = n.UnmanagedGuests,
             }),
         ],

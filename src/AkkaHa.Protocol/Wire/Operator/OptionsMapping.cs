@@ -17,18 +17,24 @@ internal static class OptionsMapping
             w => new(Read(w.Options), [.. w.Skipped.Select(ReadGuest)])),
     ];
 
-    public static OptionsPb? Write(ClusterOptions m) =>
-        m == ClusterOptions.Default ? null : WriteChange(new(m.AdmissionControl, m.AutoProtect, m.AutoProtectAfter));
+    public static OptionsPb? Write(ClusterOptions m) => m == ClusterOptions.Default
+        ? null
+        : WriteChange(new(m.AdmissionControl, m.AutoProtect, m.AutoProtectAfter, m.ReservesZone ? true : null));
 
-    public static ClusterOptions Read(OptionsPb? w) =>
-        w is null ? ClusterOptions.Default : new(
-            w.AdmissionControl, w.AutoProtect, TimeSpan.FromTicks(w.AutoProtectTicks));
+    public static ClusterOptions Read(OptionsPb? w) => w is null
+        ? ClusterOptions.Default
+        : new(w.AdmissionControl, w.AutoProtect, TimeSpan.FromTicks(w.AutoProtectTicks))
+        {
+            ReservesZone = w.ReservesZone,
+        };
 
     public static OptionsPb WriteChange(SetOptions m)
     {
         var wire = new OptionsPb();
         if (m.AdmissionControl is { } controls)
             wire.AdmissionControl = controls;
+        if (m.ReservesZone is { } reserves)
+            wire.ReservesZone = reserves;
         if (m.AutoProtect is { } protects)
             wire.AutoProtect = protects;
         if (m.AutoProtectAfter is { } after)
@@ -39,7 +45,8 @@ internal static class OptionsMapping
     public static SetOptions ReadChange(OptionsPb w) => new(
         w.HasAdmissionControl ? w.AdmissionControl : null,
         w.HasAutoProtect ? w.AutoProtect : null,
-        TimeMapping.Duration(w.HasAutoProtectTicks, w.AutoProtectTicks));
+        TimeMapping.Duration(w.HasAutoProtectTicks, w.AutoProtectTicks),
+        w.HasReservesZone ? w.ReservesZone : null);
 
     private static SkippedGuestPb WriteGuest(SkippedGuest m) =>
         new() { Name = m.Name, Node = m.Node.Value, Kind = (int)m.Kind, Reason = m.Reason };

@@ -17,6 +17,8 @@ internal static class VerdictMapping
         Host = verdict.Host?.Value ?? "",
         Placed = verdict.Placed?.Value ?? "",
         Waived = verdict.IsWaived,
+        Zone = verdict.Zone?.Name.Value ?? "",
+        ZoneObjection = verdict.Zone?.Objection is { } objection ? Write(objection) : null,
     };
 
     public static GuestVerdict Read(FailoverTargetPb wire)
@@ -27,6 +29,9 @@ internal static class VerdictMapping
             Placed = ModelMapping.NodeOrNull(wire.Placed.Length > 0 ? wire.Placed : wire.Target),
             Displaced = [.. wire.Displaced.Select(ResourceId.Parse)],
             IsWaived = wire.Waived,
+            Zone = wire.Zone.Length > 0
+                ? new(new(wire.Zone), wire.ZoneObjection is null ? null : Read(wire.ZoneObjection))
+                : null,
         };
         // A CRM of 0.5.0 sends only a target or a problem.
         return verdict is { Answers.IsEmpty: true, Placed: null }

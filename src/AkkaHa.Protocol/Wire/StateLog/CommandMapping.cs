@@ -181,6 +181,7 @@ internal static class CommandMapping
         NoteFollowed c => new LogCommandPb { NoteFollowed = new() { Followed = FollowedMapping.Write(c.Followed) } },
         SetOptions c => new LogCommandPb { SetOptions = OptionsMapping.WriteChange(c) },
         NoteAlert c => new LogCommandPb { NoteAlert = new() { Outage = c.Outage, Stage = (int)c.Stage } },
+        SetZones c => new LogCommandPb { SetZones = c.Zones.ToWire() },
         MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
         {
@@ -359,6 +360,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.NoteFollowed =>
             new NoteFollowed(FollowedMapping.Read(wire.NoteFollowed.Followed)),
         LogCommandPb.CommandOneofCase.SetOptions => OptionsMapping.ReadChange(wire.SetOptions),
+        LogCommandPb.CommandOneofCase.SetZones => new SetZones(wire.SetZones.FromWire()),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteData =>
             new NoteData(ResourceId.Parse(wire.NoteData.Id), DataMapping.Read(wire.NoteData.Data)),

@@ -56,7 +56,9 @@ internal sealed class Cluster
     public PlacementSettings Settings { get; set; } = PlacementSettings.Default with { StartsPerNode = 1000 };
 
     /// <summary>The same, with all other inputs of a decision.</summary>
-    public ManagerSettings Manager => ManagerSettings.Default with { Placement = Settings };
+    public ManagerSettings Manager => ManagerSettings.Default with { Placement = Settings, Zones = Zones };
+
+    public ZoneMap Zones { get; set; } = ZoneMap.None;
 
     /// <summary>Decides whether a start fails, and why.</summary>
     public Func<ResourceId, NodeName, FailureCause?> Fails { get; set; } = (_, _) => null;
