@@ -97,8 +97,12 @@ internal sealed class DeviceFactory(
 
     /// <summary>The faults that drills can inject on this node.</summary>
     internal INodeFaults Faults(NodeSettings settings) => new NodeFaults(
-        [.. settings.Nodes.Values.Where(peer => peer.Name != settings.Node).SelectMany(peer =>
-            peer.SecondAddress is { } second ? [peer.Host, second.ToString()] : (string[])[peer.Host])],
+        [
+            .. from peer in settings.Nodes.Values
+               where peer.Name != settings.Node
+               from host in peer.SecondAddress is { } second ? [peer.Host, second.ToString()] : (string[])[peer.Host]
+               select (peer.Name, host),
+        ],
         tools)
     {
         Feeder = settings.Watchdog.Device is null ? null : Feeder(settings),

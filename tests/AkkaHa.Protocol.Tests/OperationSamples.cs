@@ -21,6 +21,7 @@ internal static class OperationSamples
             Placed = Node,
             Displaced = [Guest],
             IsWaived = true,
+            Zone = new(new("room-a"), new(Reasons.NoQuorum, TimeSpan.Zero, "no majority")),
         };
 
     public static BeginShutdown Shutdown => new(TimeSpan.FromMinutes(5), PowersOff: true)

@@ -15,15 +15,15 @@ internal sealed class DrillEffects(
     public sealed record CanaryWatched(long Drill, ResourceId Canary, bool? Writes);
 
     private readonly HashSet<ResourceId> _watchedCanaries = [];
+    private readonly Dictionary<NodeName, ((Session, long, TimeSpan) Fault, TimeSpan At)> _sent = [];
     private bool _isCounting;
     private bool _isResigning;
-    private (DrillFault? Fault, TimeSpan At) _sent;
 
     public void CarryOut(ClusterState committed, Observations observed)
     {
         if (committed.OpenDrill is not { } drill)
             return;
-        if (DrillFault.Due(committed, observed) is { } fault)
+        foreach (var fault in DrillFault.Due(committed, observed))
             Inject(fault, observed.Now);
         if (DrillPowerCut.Due(committed, observed) is var (cut, by))
             crm.Tell(by, ActorNames.DrillPower, cut);
@@ -69,10 +69,11 @@ internal sealed class DrillEffects(
 
     private void Inject(DrillFault fault, TimeSpan now)
     {
-        if (_sent.Fault == fault && now - _sent.At < crm.Node.Times.OrderRetry)
+        var (node, order) = (fault.Session.Node, (fault.Session, fault.Drill, fault.Lasts));
+        if (_sent.TryGetValue(node, out var last) && last.Fault == order && now - last.At < crm.Node.Times.OrderRetry)
             return;
-        _sent = (fault, now);
-        crm.TellLrm(fault.Session.Node, fault);
+        _sent[node] = (order, now);
+        crm.TellLrm(node, fault);
     }
 
     private void WatchFirstWrite(Drill drill, ResourceRecord canary)

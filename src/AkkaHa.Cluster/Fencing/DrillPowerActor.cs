@@ -16,7 +16,7 @@ internal sealed class DrillPowerActor : TimedActor
     private readonly LocalNode _node;
     private readonly FenceDevices _fencing;
     private readonly IActorRef _crm;
-    private (long Drill, IActorRef Actor)? _power;
+    private (long Drill, List<IActorRef> Actors)? _power;
 
     public DrillPowerActor(LocalNode node, FenceDevices fencing, IActorRef crm)
     {
@@ -45,14 +45,20 @@ internal sealed class DrillPowerActor : TimedActor
             return;
         if (_power?.Drill != drill.Index)
         {
-            _power?.Actor.Tell(PoisonPill.Instance);
-            var task = new PowerTask(drill.Node, new PowerRequest(IsOn: false, drill.Index, Open: true));
-            var levels = _fencing.Levels.GetValueOrDefault(drill.Node, [])
-                .FindAll(level => level.TrueForAll(device => device.SwitchesPower));
-            _power = (drill.Index, Context.ActorOf(Props.Create(() => new PowerActor(_node, _fencing, task, levels))));
+            _power?.Actors.ForEach(actor => actor.Tell(PoisonPill.Instance));
+            _power = (drill.Index, [.. drill.Hosts.Select(host => SwitchOff(host, drill.Index))]);
         }
 
-        var distrusted = answer.Order.Distrusted.Select(device => (drill.Node, device));
-        _power!.Value.Actor.Tell(new Proceed(answer.ValidUntil) { Distrusted = [.. distrusted] });
+        var distrusted = from host in drill.Hosts from device in answer.Order.Distrusted select (host, device);
+        var permission = new Proceed(answer.ValidUntil) { Distrusted = [.. distrusted] };
+        _power!.Value.Actors.ForEach(actor => actor.Tell(permission));
+    }
+
+    private IActorRef SwitchOff(NodeName host, long drill)
+    {
+        var task = new PowerTask(host, new PowerRequest(IsOn: false, drill, Open: true));
+        var levels = _fencing.Levels.GetValueOrDefault(host, [])
+            .FindAll(level => level.TrueForAll(device => device.SwitchesPower));
+        return Context.ActorOf(Props.Create(() => new PowerActor(_node, _fencing, task, levels)));
     }
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Drills;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Fencing;
@@ -11,7 +12,7 @@ internal sealed class DrillRescueActor : TimedActor
 {
     private sealed record AskDue;
 
-    private sealed record SwitchDue(PowerTask Task, Proceed Permission);
+    private sealed record SwitchDue(List<PowerTask> Tasks, Proceed Permission);
 
     private sealed record ProceedDue(IActorRef Power, Proceed Permission);
 
@@ -21,19 +22,23 @@ internal sealed class DrillRescueActor : TimedActor
     private readonly LocalNode _node;
     private readonly FenceDevices _fencing;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly HashSet<NodeName> _switching = [];
 
     public DrillRescueActor(LocalNode node, FenceDevices fencing)
     {
         (_node, _fencing) = (node, fencing);
         Receive<AskDue>(_ => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance));
-        Receive<SwitchDue>(m => SwitchOn(m.Task, m.Permission));
+        Receive<SwitchDue>(m => m.Tasks.ForEach(task => SwitchOn(task, m.Permission)));
         Receive<ProceedDue>(m => m.Power.Tell(m.Permission));
         Receive<ReplicaStatus>(OnReplica);
         Receive<FenceProgress>(progress => _log.Info("{0}", progress.Text));
         Receive<PowerEnded>(ended =>
         {
             _log.Warning("{0}", ended.Result.Result);
-            Context.Stop(Self);
+            _switching.Remove(ended.Result.Task.Node);
+            Timers.Cancel(ended.Result.Task.Node);
+            if (_switching.Count == 0)
+                Context.Stop(Self);
         });
     }
 
@@ -46,9 +51,9 @@ internal sealed class DrillRescueActor : TimedActor
         if (!Timers.IsTimerActive("ask"))
             return;
         Timers.Cancel("ask");
-        if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (task, after, distrusted))
+        if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (all, after, distrusted))
             Timers.StartSingleTimer(
-                "begin", new SwitchDue(task, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted }), after);
+                "begin", new SwitchDue(all, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted }), after);
         else
             Context.Stop(Self);
     }
@@ -60,6 +65,7 @@ internal sealed class DrillRescueActor : TimedActor
             _node.Self,
             task.Node);
         var power = Context.ActorOf(Props.Create(() => new PowerActor(_node, _fencing, task)));
-        Timers.StartPeriodicTimer("go on", new ProceedDue(power, permission), TimeSpan.Zero, SwitchInterval);
+        _switching.Add(task.Node);
+        Timers.StartPeriodicTimer(task.Node, new ProceedDue(power, permission), TimeSpan.Zero, SwitchInterval);
     }
 }

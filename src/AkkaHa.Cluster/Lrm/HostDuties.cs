@@ -62,7 +62,7 @@ internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
         if (devices.Faults() is not { } faults)
             OnFaultInjected(Result("it does not support fault injection"));
         else if (fault.Kind == DrillKind.Partition)
-            lrm.Await(faults.PartitionAsync(fault.Lasts), Result, Result);
+            lrm.Await(faults.PartitionAsync(fault.Lasts, fault.Spared), Result, Result);
         else if (fault.Kind == DrillKind.PowerOff)
             lrm.Await(faults.HangAsync(fault.Lasts), Result, Result);
         else

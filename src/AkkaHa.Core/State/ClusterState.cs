@@ -160,6 +160,10 @@ internal sealed record ClusterState : IStateSnapshot
     /// <summary>Whether the node was ever admitted, or is a voter.</summary>
     public bool KnowsNode(NodeName name) => Nodes.ContainsKey(name) || Configuration?.Voters.ContainsKey(name) == true;
 
+    /// <summary>The admitted hosts that the name of a node or of a zone stands for.</summary>
+    public ImmutableList<NodeRecord> HostsNamed(NodeName name) =>
+        [.. Zones.Resolve(name).Select(Nodes.GetValueOrDefault).OfType<NodeRecord>()];
+
     /// <summary>Whether this is the newest session of an online node.</summary>
     internal bool IsOpen(Session session) =>
         Nodes.TryGetValue(session.Node, out var node) && node.IsOnline && node.Session == session;

@@ -1,11 +1,13 @@
+using AkkaHa.Core.Model;
+
 namespace AkkaHa.Devices.Drills;
 
 /// <summary>Injects faults into this node for a drill. Each fault ends by itself, even if this process dies.</summary>
 internal interface INodeFaults
 {
-    /// <summary>Cuts this node off from all others.</summary>
+    /// <summary>Cuts this node off from all others, except the spared ones.</summary>
     /// <returns>Null on success, or else the reason.</returns>
-    Task<string?> PartitionAsync(TimeSpan lasts);
+    Task<string?> PartitionAsync(TimeSpan lasts, params IReadOnlyCollection<NodeName> spared);
 
     /// <summary>Suspends this process, beginning a moment after the call.</summary>
     /// <returns>Null on success, or else the reason.</returns>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
@@ -9,7 +10,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drills;
 
 /// <summary>Injects faults on a Linux host, with <c>nft</c>, signals and the watchdog feeder.</summary>
-internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner tools) : INodeFaults
+internal sealed class NodeFaults(IReadOnlyCollection<(NodeName Node, string Host)> peers, IToolRunner tools)
+    : INodeFaults
 {
     private const string Table = "akkaha_drill";
 
@@ -26,12 +28,13 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
 
     public FeederClient? Feeder { get; init; }
 
-    public async Task<string?> PartitionAsync(TimeSpan lasts)
+    public async Task<string?> PartitionAsync(TimeSpan lasts, params IReadOnlyCollection<NodeName> spared)
     {
         IPAddress[] addresses;
         try
         {
-            var resolved = await Task.WhenAll(peers.Select(peer => Dns.GetHostAddressesAsync(peer))).ConfigureAwait(false);
+            var others = peers.Where(peer => !spared.Contains(peer.Node)).Select(peer => peer.Host);
+            var resolved = await Task.WhenAll(others.Select(Dns.GetHostAddressesAsync)).ConfigureAwait(false);
             addresses = [.. resolved.SelectMany(a => a).Distinct()];
         }
         catch (SocketException e)

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Simulation.World;
 
@@ -10,11 +11,11 @@ internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
 {
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(500);
 
-    public Task<string?> PartitionAsync(TimeSpan lasts)
+    public Task<string?> PartitionAsync(TimeSpan lasts, params IReadOnlyCollection<NodeName> spared)
     {
         var world = machine.World;
         var (boot, until) = (machine.Boot, world.Elapsed + lasts);
-        var others = world.Machines.Keys.Where(n => n != machine.Name).ToList();
+        var others = world.Machines.Keys.Where(n => n != machine.Name).Except(spared).ToList();
         foreach (var other in others)
         {
             world.Links.Cut(machine.Name, other);

@@ -250,7 +250,7 @@ internal sealed class LogOracle(OracleBoard board)
                 break;
             case StepDrill { Phase: DrillPhase.Struck } c
                 when _drills.TryGetValue(c.Drill, out var drill) && drill.Kind == DrillKind.PowerOff:
-                _fenced.Add(drill.Node);
+                _fenced.UnionWith(board.State.Zones.Resolve(drill.Node));
                 break;
             case ProveBoot:
                 Proofs++;

@@ -34,7 +34,7 @@ public sealed class NodeFaultsTests
     public async Task A_node_that_shares_its_host_with_others_is_not_partitioned() =>
         Assert.Contains(
             "they cannot be partitioned",
-            await new NodeFaults(["127.0.0.1"], Real.Tools).PartitionAsync(TimeSpan.FromSeconds(1)),
+            await new NodeFaults([(new("pve2"), "127.0.0.1")], Real.Tools).PartitionAsync(TimeSpan.FromSeconds(1)),
             StringComparison.Ordinal);
 
     [Fact]

@@ -32,7 +32,7 @@ internal static class DrillCommand
         };
         var name = new Argument<string?>("name")
         {
-            Description = "The target node. A crm drill uses the CRM's node.",
+            Description = "The target node, or a zone. A crm drill uses the CRM's node.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var rto = new Option<string>("--rto")

@@ -131,8 +131,12 @@ internal static class Orders
                 nodes.Add(report.Session.Node);
         }
 
-        if (committed.OpenDrill is { } drill && DrillRefusals.AwaitsScan(committed, drill, seen))
-            nodes.Add(drill.Node);
+        foreach (var host in committed.OpenDrill?.PerHost() ?? [])
+        {
+            if (DrillRefusals.AwaitsScan(committed, host, seen))
+                nodes.Add(host.Node);
+        }
+
         var oldest = long.MaxValue;
         foreach (var (_, report) in seen.Reports)
             oldest = Math.Min(oldest, report.AsOf);

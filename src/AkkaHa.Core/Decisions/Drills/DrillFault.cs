@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -16,15 +17,28 @@ internal sealed record DrillFault(Session Session, long Drill, DrillKind Kind, T
     // A late fault would hit a cluster that has moved on.
     private static readonly TimeSpan SendWindow = TimeSpan.FromSeconds(10);
 
-    public static DrillFault? Due(ClusterState committed, Observations seen)
+    /// <summary>The other hosts of the target zone, which a partition does not cut off.</summary>
+    public ImmutableList<NodeName> Spared { get; init; } = [];
+
+    public static IEnumerable<DrillFault> Due(ClusterState committed, Observations seen) =>
+        (committed.OpenDrill?.PerHost() ?? []).Select(host => Of(host, committed, seen)).OfType<DrillFault>();
+
+    private static DrillFault? Of(Drill drill, ClusterState committed, Observations seen)
     {
-        if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill
+        if (drill is not { StruckAt: { } struck, StruckSession: { } session }
             || committed.Nodes[drill.Node].Session != session)
             return null;
         var isInjectedByNode =
             drill.UsesWatchdog || drill.Kind is DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage;
         if (isInjectedByNode && drill is { Phase: DrillPhase.Struck, Interrupted: null })
-            return seen.Clock - struck < SendWindow ? new(session, drill.Index, drill.Kind, drill.Lasts) : null;
+        {
+            var fault = new DrillFault(session, drill.Index, drill.Kind, drill.Lasts)
+            {
+                Spared = [.. drill.Hosts.Where(host => host != drill.Node)],
+            };
+            return seen.Clock - struck < SendWindow ? fault : null;
+        }
+
         return drill.Kind == DrillKind.Storage ? new(session, drill.Index, drill.Kind, TimeSpan.Zero) : null;
     }
 }

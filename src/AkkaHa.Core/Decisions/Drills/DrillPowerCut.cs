@@ -16,8 +16,8 @@ internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distruste
     public static BeginDrill WithMethod(BeginDrill drill, ClusterState state, ManagerSettings settings)
     {
         var cuts = drill.Kind == DrillKind.PowerOff;
-        var isOnlyFence = !settings.CanSwitch(drill.Node)
-            && state.Nodes.GetValueOrDefault(drill.Node) is { Terms.IsArmed: true };
+        var isOnlyFence =
+            state.HostsNamed(drill.Node).Exists(host => !settings.CanSwitch(host.Name) && host.Terms.IsArmed);
         return drill with { CutsPower = cuts, UsesWatchdog = cuts && (drill.UsesWatchdog || isOnlyFence) };
     }
 
@@ -28,12 +28,13 @@ internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distruste
     /// <summary>The order and the node that executes it. A host often cannot reach its own BMC.</summary>
     public static (DrillPowerCut Order, NodeName By)? Due(ClusterState committed, Observations seen)
     {
-        if (committed is not { IsArmed: true, OpenDrill: { StruckSession: { } session } drill }
-            || !IsPending(drill) || drill.StruckIn != seen.Epoch || !committed.IsOpen(session)
+        if (committed is not { IsArmed: true, OpenDrill: { } drill }
+            || !IsPending(drill) || drill.StruckIn != seen.Epoch
+            || !drill.PerHost().All(host => host.StruckSession is { } session && committed.IsOpen(session))
             || DrillRefusals.CostsMajority(committed, drill.Kind, drill.Node, seen))
             return null;
         var by = committed.Nodes.Keys.Where(seen.Reached.Contains).Prepend(seen.Epoch.Node)
-            .FirstOrDefault(node => node != drill.Node, drill.Node);
-        return (new(drill.Index, [.. committed.Nodes[drill.Node].DoubtedDevices]), by);
+            .FirstOrDefault(node => !drill.Hits(node), drill.Hosts.First());
+        return (new(drill.Index, [.. drill.Hosts.SelectMany(host => committed.Nodes[host].DoubtedDevices)]), by);
     }
 }

@@ -21,7 +21,8 @@ internal static class DrillProgress
         ImmutableList<DrillGuest> recovered =
             [.. drill.Guests.Where(g => g.RunsAt is null)
                 .Select(g => Recovered(state, drill, g, seen)).OfType<DrillGuest>()];
-        var moments = Moments(state.Nodes[drill.Node], drill, seen).Concat(LostWrites(state, drill, seen))
+        var moments = drill.PerHost()
+            .SelectMany(host => Moments(state.Nodes[host.Node], host, seen).Concat(LostWrites(state, host, seen)))
             .Where(m => !drill.Timeline.Exists(known => known.Event == m.Event && known.Subject == m.Subject))
             .Concat(recovered.Select(
                 g => new DrillMoment(g.RunsAt!.Value, "resource-started", g.Id.ToString(), $"{g.Id} runs on {g.To}")))
@@ -47,7 +48,7 @@ internal static class DrillProgress
     public static bool HasRecovered(ResourceRecord resource, Drill drill) =>
         (resource.Actual == ActualState.Started || resource.Migration?.Phase == MigrationPhase.Preparing)
         && resource.Owner is { } owner
-        && (owner.Node != drill.Node || (drill.EmptiesNode && resource.StartedAt > drill.StruckAt));
+        && (!drill.Hits(owner.Node) || (drill.EmptiesNode && resource.StartedAt > drill.StruckAt));
 
     /// <summary>Guests also recover by a heartbeat or a watchdog, which says nothing about the fence devices.</summary>
     public static IEnumerable<string> FenceIssues(ClusterState state, Drill drill)
@@ -71,12 +72,13 @@ internal static class DrillProgress
     /// <summary>A drill that moved no guest to another node has shown nothing. That of the CRM moves none.</summary>
     public static IEnumerable<string> IdleIssues(Drill drill, StepDrill last)
     {
-        var hasMoved = drill.Guests.Concat(last.Recovered).Any(guest => guest.To is { } to && to != guest.From);
+        var hasMoved = drill.Guests.Concat(last.Recovered).Any(guest => guest.To is { } to && !drill.Hits(to));
         if (hasMoved || drill is not { Kind: not DrillKind.Crm, Interrupted: null, Issues.IsEmpty: true })
             yield break;
         yield return drill.Guests.IsEmpty
-            ? $"nothing failed over: no guest was left on {drill.Node}. Add a canary with --canary, or use --guests all"
-            : $"nothing failed over: the guests were started on {drill.Node} again";
+            ? $"nothing failed over: no guest was left on {drill.Target}. "
+                + "Add a canary with --canary, or use --guests all"
+            : $"nothing failed over: the guests were started on {drill.Target} again";
     }
 
     private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
@@ -99,7 +101,7 @@ internal static class DrillProgress
     private static IEnumerable<DrillMoment> LostWrites(ClusterState state, Drill drill, Observations seen) =>
         from guest in drill.TakesNodeDown && !state.Nodes[drill.Node].IsOnline ? drill.Guests : []
         let target = state.Resources.GetValueOrDefault(guest.Id)?.Owner?.Node
-        where guest.RunsAt is null && target is not null && target != drill.Node
+        where guest.From == drill.Node && guest.RunsAt is null && target is not null && target != drill.Node
         let replica = DiskReplica.Of(guest.Id, seen.Reports.GetValueOrDefault(target.Value))
         where replica is not null
         let lastWrite = drill.Timeline.Find(moment => moment.Event == NodeLost)?.At ?? seen.Clock

@@ -17,23 +17,38 @@ internal static class DrillRefusals
     {
         if (ClusterStateMachine.Refusal(state, command) is { } refusal)
             return refusal;
-        var node = state.Nodes[command.Node];
-        if (Impossible(state, command, seen, settings) is { } impossible)
-            return $"{node.Name}: {impossible}";
+        var hosts = state.HostsNamed(command.Node);
+        if (CostsMajority(state, command.Kind, command.Node, seen))
+        {
+            return state.Zones.IsZone(command.Node)
+                ? $"{command.Node}: without this zone the cluster would lose quorum and could not recover guests. "
+                    + "See: akkaha doctor"
+                : $"{command.Node}: without this node the cluster would lose quorum and could not recover guests. "
+                    + "Bring another node back first.";
+        }
+
+        foreach (var host in hosts)
+        {
+            if (Impossible(state, command with { Node = host.Name }, seen, settings) is { } impossible)
+                return $"{host.Name}: {impossible}";
+        }
+
         if (command.IsForced)
             return null;
         var warnings = ClusterProblems(state, seen)
             .Concat(command.Kind is DrillKind.Crm or DrillKind.Migrate
                 ? []
-                : Losses(state, command, node, seen, settings))
+                : Losses(state, command, hosts, seen, settings))
             .ToImmutableList();
         return warnings.IsEmpty
             ? null
-            : $"{node.Name}: the drill was not started. {string.Join(" ", warnings)} Use --force to start it anyway.";
+            : $"{command.Node}: the drill was not started. {string.Join(" ", warnings)} "
+                + "Use --force to start it anyway.";
     }
 
     public static bool CostsMajority(ClusterState state, DrillKind kind, NodeName node, Observations seen) =>
-        (Drill.TakesDown(kind) || kind == DrillKind.Crm) && !RemainingVotes.AreMajority(state, seen, node);
+        (Drill.TakesDown(kind) || kind == DrillKind.Crm)
+        && !RemainingVotes.AreMajority(state, seen, state.Zones.Resolve(node));
 
     /// <summary>
     /// The guests that the fault would take down although the drill must not risk them; null if none. Much may have
@@ -43,11 +58,11 @@ internal static class DrillRefusals
     {
         if (drill.IsForced || !drill.TakesNodeDown)
             return null;
-        var node = state.Nodes[drill.Node];
-        return UnprotectedGuests(state, node, seen).FirstOrDefault()?.TrimEnd('.')
+        string? On(NodeRecord node) => UnprotectedGuests(state, node, seen).FirstOrDefault()?.TrimEnd('.')
             ?? (Summarize(GuestsOn(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
                 ? $"{left} would go down there"
                 : null);
+        return drill.Hosts.Select(host => On(state.Nodes[host])).OfType<string>().FirstOrDefault();
     }
 
     /// <summary>Whether the node's last scan predates the drill, and so may lack a bystander.</summary>
@@ -69,17 +84,14 @@ internal static class DrillRefusals
     internal static string? NothingToTest(ClusterState state, Drill drill) =>
         (drill.Kind is DrillKind.Migrate or DrillKind.Storage || drill is { TakesNodeDown: true, IsForced: false })
         && !state.Resources.Values.Any(
-            r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
-            ? $"no canary runs on {drill.Node}, and none could be migrated there. "
+            r => r.IsWanted && drill.Hosts.Any(host => IsOn(r, host)) && (r.Definition.IsCanary || drill.RisksAll))
+            ? $"no canary runs on {drill.Target}, and none could be migrated there. "
                 + "Move one there with 'akkaha relocate', then run the drill again"
             : null;
 
     /// <summary>A refusal that <c>--force</c> cannot override.</summary>
     private static string? Impossible(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
-        if (CostsMajority(state, command.Kind, command.Node, seen))
-            return "without this node the cluster would lose quorum and could not recover guests. "
-                + "Bring another node back first.";
         return command.Kind switch
         {
             DrillKind.PowerOff when !settings.CanSwitch(command.Node) && !command.UsesWatchdog =>
@@ -126,16 +138,25 @@ internal static class DrillRefusals
 
     /// <summary>What would be lost with the node.</summary>
     private static IEnumerable<string> Losses(
-        ClusterState state, BeginDrill command, NodeRecord node, Observations seen, ManagerSettings settings)
+        ClusterState state, BeginDrill command, ImmutableList<NodeRecord> hosts, Observations seen,
+        ManagerSettings settings)
     {
         // A pending comparison is no reason to refuse: the drill waits for it before the fault.
-        var stranded = Stranded(state, command.Kind, node.Name, seen, settings).Where(verdict => !IsPending(verdict));
-        if (DescribeStranded(state, node.Name, stranded) is { } text)
+        var stranded = Stranded(state, command.Kind, command.Node, seen, settings).Where(each => !IsPending(each));
+        if (DescribeStranded(state, command.Node, stranded) is { } text)
             yield return $"{text}.";
-        if (Drill.TakesDown(command.Kind) && !state.Resources.Values.Any(r => IsMovable(r, command)))
+        if (Drill.TakesDown(command.Kind) && !state.Resources.Values.Any(
+            r => hosts.Exists(host => IsMovable(r, command with { Node = host.Name }))))
             yield return "No guest would fail over: add a canary with --canary, or use --guests all.";
         if (!Drill.Empties(command.Kind))
             yield break;
+        foreach (var loss in hosts.SelectMany(host => LossesOn(host, state, command, seen)))
+            yield return loss;
+    }
+
+    private static IEnumerable<string> LossesOn(
+        NodeRecord node, ClusterState state, BeginDrill command, Observations seen)
+    {
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not trusted.";
         foreach (var loss in Drill.TakesDown(command.Kind) ? UnprotectedGuests(state, node, seen) : [])
@@ -146,10 +167,10 @@ internal static class DrillRefusals
             yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
-    // A node that stays up needs no fence, and keeps its vote.
+    // A node that stays up needs no fence, and keeps its vote. A drill leaves a zone's fence devices alone.
     private static IEnumerable<GuestVerdict> Stranded(
         ClusterState state, DrillKind kind, NodeName node, Observations seen, ManagerSettings settings) =>
-        from move in new Verdicts(state, seen, settings).If([node]).Moves
+        from move in new Verdicts(state, seen, settings).If(state.Zones.Resolve(node)).Moves
         let verdict = move.Verdict
         where state.Resources[verdict.Id].IsWanted
             && (verdict.Shortage is not null || (Drill.TakesDown(kind) && verdict.State == ProtectionState.Unprotected))
@@ -158,7 +179,7 @@ internal static class DrillRefusals
     private static IEnumerable<GuestVerdict> StrandedBy(
         ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
         !drill.IsForced && (drill.TakesNodeDown || drill.Kind == DrillKind.Storage)
-            ? Stranded(state, drill.Kind, drill.Node, seen, settings).Where(verdict => verdict.Host == drill.Node)
+            ? Stranded(state, drill.Kind, drill.Node, seen, settings).Where(verdict => drill.Hits(verdict.Host))
             : [];
 
     private static bool IsPending(GuestVerdict verdict) => verdict.Shortage is { Reason.IsPending: true };

@@ -16,16 +16,17 @@ internal static class DrillRescue
     private static readonly TimeSpan ValidFor = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// The power-on task, how long this node must be without quorum first, and the distrusted devices; null if nothing
+    /// The power-on tasks, how long this node must be without quorum first, and the distrusted devices; null if nothing
     /// is due.
     /// </summary>
-    public static (PowerTask Task, TimeSpan After, ImmutableSortedSet<(NodeName Node, string Device)> Doubted)? Due(
-        ClusterState committed, NodeName self, DateTimeOffset clock) =>
+    public static (List<PowerTask> Tasks, TimeSpan After, ImmutableSortedSet<(NodeName Node, string Device)> Doubted)?
+        Due(ClusterState committed, NodeName self, DateTimeOffset clock) =>
         committed.OpenDrill is
         { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
         && !drill.UsesWatchdog
-        && drill.Node != self && !committed.LeftOut.Contains(drill.Node) && clock - struckAt < ValidFor
-            ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)),
+        && clock - struckAt < ValidFor
+        && drill.Hosts.Except(committed.LeftOut.Add(self)).ToList() is [_, ..] hosts
+            ? (hosts.ConvertAll(host => new PowerTask(host, new PowerRequest(IsOn: true, drill.Index, Open: true))),
                 drill.Lasts, DistrustedDevices.Of(committed))
             : null;
 }

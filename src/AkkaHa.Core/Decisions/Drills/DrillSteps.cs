@@ -38,9 +38,9 @@ internal static class DrillSteps
         var progress = DrillProgress.NewEvents(state, drill, seen);
         // Healing would power the node on, and it could form the old majority.
         if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing }
-            && state.LeftOut.Contains(drill.Node))
+            && state.LeftOut.Intersect(drill.Hosts) is [var leftOut, ..])
         {
-            var why = $"{drill.Node} was named as dead by 'akkaha quorum expected', so the drill does not switch it on";
+            var why = $"{leftOut} was named as dead by 'akkaha quorum expected', so the drill does not switch it on";
             var interrupted = Interrupt(drill, progress, why);
             return [interrupted with { Phase = DrillPhase.Ended, Conflicts = CanaryDuties.Conflicts(drill, seen) }];
         }
@@ -53,13 +53,13 @@ internal static class DrillSteps
         // A drill that is stopped early heals while its node is still online. The fault continues, and the node is
         // fenced later.
         if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true, UsesWatchdog: false } && state.IsArmed
-            && state.Nodes[drill.Node] is { Condition: NodeCondition.Offline, Power: null })
-            return [new SwitchPower(drill.Node, On: true, "the drill is over")];
+            && Hosts(state, drill).Find(host => host is { Condition: NodeCondition.Offline, Power: null }) is { } off)
+            return [new SwitchPower(off.Name, On: true, "the drill is over")];
         if (Next(state, drill, seen, settings) is { } next)
         {
             // The evacuation takes minutes, so a voter may have failed since the drill began.
             if (next == DrillPhase.Struck && DrillRefusals.CostsMajority(state, drill.Kind, drill.Node, seen))
-                return [Interrupt(drill, progress, $"without {drill.Node} the cluster would have no majority of the votes any more")];
+                return [Interrupt(drill, progress, $"without {drill.Target} the cluster would have no majority of the votes any more")];
             if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
                 return [Interrupt(drill, progress, bystanders)];
             if (next == DrillPhase.Struck && DrillRefusals.WithoutFailover(state, drill, seen, settings) is { } stranded)
@@ -75,7 +75,7 @@ internal static class DrillSteps
             if (seen.Clock - drill.PhaseSince > RecoveryTimeout(drill) + BackLimit)
             {
                 var issue =
-                    $"{drill.Node} was not proven off, and so was not switched on again; 'akkaha status' tells how it stands";
+                    $"{drill.Target} was not proven off, and so was not switched on again; 'akkaha status' tells how it stands";
                 return [step with { Phase = DrillPhase.Ended, Issues = step.Issues.Add(issue) }];
             }
         }
@@ -91,8 +91,10 @@ internal static class DrillSteps
         return drill.Phase switch
         {
             DrillPhase.Preparing => isInterrupted ? DrillPhase.Returning
-                : (IsEmptied(state, drill, seen) || (drill.IsForced && lasts > ForcedMoveLimit))
-                    && CanaryDuties.IsRead(state, drill, seen) && !DrillRefusals.AwaitsScan(state, drill, seen)
+                : (drill.PerHost().All(host => IsEmptied(state, host, seen))
+                        || (drill.IsForced && lasts > ForcedMoveLimit))
+                    && CanaryDuties.IsRead(state, drill, seen)
+                    && !drill.PerHost().Any(host => DrillRefusals.AwaitsScan(state, host, seen))
                     && (lasts > ComparisonLimit || !DrillRefusals.AwaitsComparison(state, drill, seen, settings))
                     ? DrillPhase.Struck
                 : null,
@@ -102,7 +104,7 @@ internal static class DrillSteps
                     : null,
             // The drill cannot bring back a node that failed for another reason, but still reports on its guests.
             DrillPhase.Healing =>
-                (DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen) || lasts > BackLimit
+                (AreBack(state, drill, seen) || lasts > BackLimit
                     || HasFailedOtherwise(state, drill))
                 && (AreUp(state, drill) || lasts > drill.Rto + WatchLimit) ? DrillPhase.Returning : null,
             DrillPhase.Returning =>
@@ -121,7 +123,8 @@ internal static class DrillSteps
         {
             case DrillPhase.Struck when HasRecovered(state, drill, seen):
                 var recovered = Recovering(drill, step, seen);
-                return recovered with { Issues = [.. recovered.Issues, .. DrillProgress.FenceIssues(state, drill)] };
+                var unfenced = drill.PerHost().SelectMany(host => DrillProgress.FenceIssues(state, host));
+                return recovered with { Issues = [.. recovered.Issues, .. unfenced] };
             case DrillPhase.Struck when drill.Interrupted is null:
                 var silent = CanaryDuties.AwaitedWriters(state, drill, seen)
                     .Select(canary => $"{canary.Id} runs, but has not written to its disk");
@@ -131,18 +134,20 @@ internal static class DrillSteps
                     ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
                     : step with { Issues = [DrillTexts.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
-                healed = healed with { Issues = [.. healed.Issues, .. DrillProgress.WatchdogIssues(state, drill)] };
+                var unreset = drill.PerHost().SelectMany(host => DrillProgress.WatchdogIssues(state, host));
+                healed = healed with { Issues = [.. healed.Issues, .. unreset] };
                 var isNodeAccountedFor =
-                    DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen) || HasFailedOtherwise(state, drill);
+                    AreBack(state, drill, seen) || HasFailedOtherwise(state, drill);
                 return isNodeAccountedFor ? healed : healed with
                 {
                     Issues = healed.Issues.Add(FormattableString.Invariant(
-                        $"{drill.Node} did not come back within {BackLimit.TotalMinutes:0} minutes; 'akkaha status' tells how it stands")),
+                        $"{drill.Target} did not come back within {BackLimit.TotalMinutes:0} minutes; 'akkaha status' tells how it stands")),
                 };
             case DrillPhase.Returning:
                 var away = Away(state, drill).Select(r => r.Id).ToList();
-                var isLostAgain = drill.Timeline.Exists(m => m.Event == "node-admitted")
-                    && !DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen);
+                var isLostAgain = drill.PerHost().Any(
+                    host => drill.Timeline.Exists(m => m.Event == "node-admitted" && m.Subject == host.Node.Value)
+                        && !DrillProgress.IsBack(state.Nodes[host.Node], host, seen));
                 return step with
                 {
                     Recovered = step.Recovered.AddRange(
@@ -150,8 +155,8 @@ internal static class DrillSteps
                             .Select(g => g with { To = g.From })),
                     Issues =
                     [
-                        .. isLostAgain ? (string[])[$"{drill.Node} came back, and was lost again"] : [],
-                        .. away.Count == 0 ? [] : (string[])[$"{string.Join(", ", away)} did not come back to {drill.Node}"],
+                        .. isLostAgain ? (string[])[$"{drill.Target} came back, and was lost again"] : [],
+                        .. away.Count == 0 ? [] : (string[])[$"{string.Join(", ", away)} did not come back to {drill.Target}"],
                         .. CanaryDuties.Issues(state, drill, seen),
                         .. DrillProgress.IdleIssues(drill, step),
                     ],
@@ -186,7 +191,7 @@ internal static class DrillSteps
     {
         foreach (var node in state.Nodes.Values)
         {
-            var isStruck = node.Name == drill.Node && drill is { TakesNodeDown: true, StruckAt: not null };
+            var isStruck = drill.Hits(node.Name) && drill is { TakesNodeDown: true, StruckAt: not null };
             if (isStruck || !(node.DenialIndex > drill.Index || node.Proof?.DenialIndex > drill.Index))
                 continue;
             if (node.Condition != NodeCondition.Online)
@@ -200,7 +205,7 @@ internal static class DrillSteps
             return problem.Problem;
         return drill.Phase == DrillPhase.Preparing && seen.Clock - drill.PhaseSince > MoveLimit
             ? FormattableString.Invariant(
-                $"what runs on {drill.Node} could not be moved away within {MoveLimit.TotalMinutes:0} minutes")
+                $"what runs on {drill.Target} could not be moved away within {MoveLimit.TotalMinutes:0} minutes")
             : null;
     }
 
@@ -209,6 +214,12 @@ internal static class DrillSteps
         Interrupted = why,
         Moments = progress.Moments.Add(new DrillMoment(progress.At, "drill", drill.Node.Value, $"interrupted: {why}")),
     };
+
+    private static List<NodeRecord> Hosts(ClusterState state, Drill drill) =>
+        [.. drill.Hosts.Select(host => state.Nodes[host])];
+
+    private static bool AreBack(ClusterState state, Drill drill, Observations seen) =>
+        drill.PerHost().All(host => DrillProgress.IsBack(state.Nodes[host.Node], host, seen));
 
     private static bool HasFailedOtherwise(ClusterState state, Drill drill) =>
         !drill.TakesNodeDown && state.Nodes[drill.Node].Condition != NodeCondition.Online;
@@ -219,14 +230,15 @@ internal static class DrillSteps
         if (!drill.EmptiesNode && drill.Kind != DrillKind.Migrate)
             return null;
         var canaries = CanaryDuties.Canaries(state).ToList();
-        if (canaries.Any(r => r.Owner?.Node == drill.Node || Moves(r, drill.Node)))
+        if (canaries.Any(r => drill.Hits(r.Owner?.Node) || drill.Hosts.Any(host => Moves(r, host))))
             return null;
         return canaries
             .Where(r => !seen.DelaysMoveOf(r.Id))
-            .Select(r => new MoveResource(r.Id, drill.Node, MoveKind.Migrate, $"a drill is running on {drill.Node}")
-            {
-                IsLiveOnly = true,
-            })
+            .SelectMany(r => drill.Hosts.Select(
+                host => new MoveResource(r.Id, host, MoveKind.Migrate, $"a drill is running on {host}")
+                {
+                    IsLiveOnly = true,
+                }))
             .FirstOrDefault(move => MoveChecks.Refusal(state, move, seen, settings.Placement) is null);
     }
 
@@ -248,8 +260,8 @@ internal static class DrillSteps
         DrillKind.Maintenance => Evacuations.Left(state, state.Nodes[drill.Node]).Count == 0 && AllRun(state, drill, seen),
         DrillKind.Migrate or DrillKind.Storage => AllRun(state, drill, seen),
         DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
-            (state.Nodes[drill.Node].Condition == NodeCondition.Offline
-                || DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen))
+            drill.PerHost().All(host => state.Nodes[host.Node].Condition == NodeCondition.Offline
+                || DrillProgress.IsBack(state.Nodes[host.Node], host, seen))
             && AllRun(state, drill, seen),
         DrillKind.Crm => seen.Epoch != drill.StruckIn,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
@@ -274,5 +286,6 @@ internal static class DrillSteps
 
     /// <summary>The guests that have yet to return to the node.</summary>
     private static IEnumerable<ResourceRecord> Away(ClusterState state, Drill drill) =>
-        state.Nodes[drill.Node].IsOnline ? state.Resources.Values.Where(r => r.IsWanted && r.ReturnTo == drill.Node) : [];
+        state.Resources.Values.Where(
+            r => r is { IsWanted: true, ReturnTo: { } home } && drill.Hits(home) && state.Nodes[home].IsOnline);
 }

@@ -33,10 +33,11 @@ internal static class DrillTexts
     }
 
     /// <summary>The open drill's line in a node's status; null if it targets another node.</summary>
-    public static string? Progress(ClusterState state, NodeName node) => state.OpenDrill is { } drill && drill.Node == node
-        ? $"drill in progress: {Name(drill.Kind)}, {Name(drill.Phase)}"
-            + (drill.Interrupted is { } why ? $", interrupted: {why}" : "")
-        : null;
+    public static string? Progress(ClusterState state, NodeName node) =>
+        state.OpenDrill is { } drill && drill.Hits(node)
+            ? $"drill in progress: {Name(drill.Kind)}, {Name(drill.Phase)}"
+                + (drill.Interrupted is { } why ? $", interrupted: {why}" : "")
+            : null;
 
     private static string Name(DrillPhase phase) => phase switch
     {
@@ -50,36 +51,36 @@ internal static class DrillTexts
     /// <summary>Describes exactly how the fault was injected.</summary>
     public static string Method(Drill drill) => drill.Kind switch
     {
-        DrillKind.Maintenance => $"maintenance of {drill.Node}, begun and ended",
-        DrillKind.Migrate => $"{Stake(drill)} moved live away from {drill.Node}, and back",
+        DrillKind.Maintenance => $"maintenance of {drill.Target}, begun and ended",
+        DrillKind.Migrate => $"{Stake(drill)} moved live away from {drill.Target}, and back",
         DrillKind.Crm =>
-            $"the acting CRM on {drill.Node} gave its place up: its node left the cluster, and joined again; guests ran on",
+            $"the acting CRM on {drill.Target} gave its place up: its node left the cluster, and joined again; guests ran on",
         DrillKind.PowerOff when drill.UsesWatchdog =>
-            $"the daemon of {drill.Node} was suspended and its watchdog no longer fed, as in a hang; {Others(drill)}",
+            $"the daemon of {drill.Target} was suspended and its watchdog no longer fed, as in a hang; {Others(drill)}",
         DrillKind.PowerOff when drill.CutsPower =>
-            $"the power of {drill.Node} was cut without warning, and restored after the failover; {Others(drill)}",
+            $"the power of {drill.Target} was cut without warning, and restored after the failover; {Others(drill)}",
         DrillKind.PowerOff =>
-            $"the fence devices of {drill.Node} switched its power off, as for any fence, and on again; {Others(drill)}",
+            $"the fence devices of {drill.Target} switched its power off, as for any fence, and on again; {Others(drill)}",
         DrillKind.Partition => FormattableString.Invariant(
-            $"the kernel of {drill.Node} dropped all packets from and to the addresses of the other nodes (nftables), for {drill.Lasts.TotalSeconds:0} s or until the node was off; {Others(drill)}"),
+            $"the kernel of {drill.Target} dropped all packets from and to the addresses of the other nodes (nftables), for {drill.Lasts.TotalSeconds:0} s or until the node was off; {Others(drill)}"),
         DrillKind.ServiceStop => FormattableString.Invariant(
-            $"the daemon of {drill.Node} stood still (SIGSTOP), for {drill.Lasts.TotalSeconds:0} s or until the node was off; {Others(drill)}"),
+            $"the daemon of {drill.Target} stood still (SIGSTOP), for {drill.Lasts.TotalSeconds:0} s or until the node was off; {Others(drill)}"),
         DrillKind.Storage =>
-            $"the daemon of {drill.Node} took its shared storages for lost, whatever its probes read; guests could write until they were ended there; {Others(drill)}",
-        _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
+            $"the daemon of {drill.Target} took its shared storages for lost, whatever its probes read; guests could write until they were ended there; {Others(drill)}",
+        _ => throw new InvariantViolation($"the drill of {drill.Target} is of the unknown kind {drill.Kind}"),
     };
 
     public static string Expected(Drill drill) => drill.Kind switch
     {
-        DrillKind.Maintenance => $"{drill.Node} is emptied while every guest runs on, and they come back",
+        DrillKind.Maintenance => $"{drill.Target} is emptied while every guest runs on, and they come back",
         DrillKind.Migrate => "they run on elsewhere without a new start, and come back",
         DrillKind.Crm => FormattableString.Invariant(
-            $"another CRM leads within {drill.Rto.TotalSeconds:0.#} s, and {drill.Node} is back"),
+            $"another CRM leads within {drill.Rto.TotalSeconds:0.#} s, and {drill.Target} is back"),
         DrillKind.Storage => FormattableString.Invariant(
-            $"what runs on {drill.Node} is ended there and runs elsewhere within {drill.Rto.TotalSeconds:0.#} s, once"),
+            $"what runs on {drill.Target} is ended there and runs elsewhere within {drill.Rto.TotalSeconds:0.#} s, once"),
         DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop => FormattableString.Invariant(
-            $"{drill.Node} is proven off, then what ran there runs elsewhere within {drill.Rto.TotalSeconds:0.#} s, once; {drill.Node} comes back"),
-        _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
+            $"{drill.Target} is proven off, then what ran there runs elsewhere within {drill.Rto.TotalSeconds:0.#} s, once; {drill.Target} comes back"),
+        _ => throw new InvariantViolation($"the drill of {drill.Target} is of the unknown kind {drill.Kind}"),
     };
 
     /// <summary>The timeline entry for the start of a phase, if it has one.</summary>
@@ -87,20 +88,20 @@ internal static class DrillTexts
     {
         var text = (phase, drill.Kind) switch
         {
-            (DrillPhase.Struck, DrillKind.Maintenance) => $"the maintenance of {drill.Node} begins",
-            (DrillPhase.Struck, DrillKind.Migrate) => $"{Stake(drill)} move away from {drill.Node}",
-            (DrillPhase.Struck, DrillKind.Crm) => $"the CRM on {drill.Node} gives its place up",
+            (DrillPhase.Struck, DrillKind.Maintenance) => $"the maintenance of {drill.Target} begins",
+            (DrillPhase.Struck, DrillKind.Migrate) => $"{Stake(drill)} move away from {drill.Target}",
+            (DrillPhase.Struck, DrillKind.Crm) => $"the CRM on {drill.Target} gives its place up",
             (DrillPhase.Struck, DrillKind.PowerOff) when drill.UsesWatchdog =>
-                $"{drill.Node} hangs until its watchdog resets it",
+                $"{drill.Target} hangs until its watchdog resets it",
             (DrillPhase.Healing, DrillKind.PowerOff) when drill.UsesWatchdog => null,
-            (DrillPhase.Struck, DrillKind.PowerOff) => $"powering off {drill.Node}",
-            (DrillPhase.Struck, DrillKind.Partition) => $"{drill.Node} is to cut itself off",
-            (DrillPhase.Struck, DrillKind.ServiceStop) => $"the daemon of {drill.Node} is to stand still",
-            (DrillPhase.Struck, DrillKind.Storage) => $"{drill.Node} is to lose its shared storages",
-            (DrillPhase.Healing, DrillKind.Storage) => $"{drill.Node} is to have its storages back",
-            (DrillPhase.Healing, DrillKind.Maintenance) => $"the maintenance of {drill.Node} ends",
+            (DrillPhase.Struck, DrillKind.PowerOff) => $"powering off {drill.Target}",
+            (DrillPhase.Struck, DrillKind.Partition) => $"{drill.Target} is to cut itself off",
+            (DrillPhase.Struck, DrillKind.ServiceStop) => $"the daemon of {drill.Target} is to stand still",
+            (DrillPhase.Struck, DrillKind.Storage) => $"{drill.Target} is to lose its shared storages",
+            (DrillPhase.Healing, DrillKind.Storage) => $"{drill.Target} is to have its storages back",
+            (DrillPhase.Healing, DrillKind.Maintenance) => $"the maintenance of {drill.Target} ends",
             (DrillPhase.Healing, DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop)
-                when !state.Nodes[drill.Node].IsOnline => $"powering on {drill.Node}",
+                when drill.Hosts.Any(host => !state.Nodes[host].IsOnline) => $"powering on {drill.Target}",
             (DrillPhase.Ended, _) => "the drill is over",
             _ => null,
         };

@@ -78,7 +78,8 @@ internal static class LostNodes
 
     // A fence would cut a drill's measurement short, and pass for an early reset.
     private static bool IsResetMeasured(ClusterState state, NodeRecord node) =>
-        state.OpenDrill is { UsesWatchdog: true, StruckSession: { } struck } && struck.Boot == node.Admitted;
+        state.OpenDrill is { UsesWatchdog: true } drill
+        && drill.PerHost().Any(host => host.StruckSession is { } struck && struck.Boot == node.Admitted);
 
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);

@@ -29,7 +29,7 @@ internal static class NodeGrace
             return seen.Now - seen.LeadingSince < settings.ReturnGrace;
 
         // A drill measures the failover of a node that is known not to return.
-        var isDrilled = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
+        var isDrilled = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Hits(node.Name);
         var mayReturn = (signs.IsDaemonExpected && silence < settings.ReturnGrace) || seen.HasJustResumed;
         return silence < settings.SilentGrace || (mayReturn && !isDrilled);
     }

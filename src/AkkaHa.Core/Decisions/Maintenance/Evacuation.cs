@@ -127,7 +127,7 @@ internal static class Evacuation
             return null;
         // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.
         if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
-            && drill.Node == home && !drill.IsAtStake(resource))
+            && drill.Hits(home) && !drill.IsAtStake(resource))
             return null;
         var canUnitReturn = state.Affinity.UnitOf(resource.Id).All(id => !state.Resources.TryGetValue(id, out var other)
             || other.Owner is null || other.ReturnTo == home || IsOn(other, home));

@@ -66,15 +66,33 @@ internal sealed record DrillGuest(ResourceId Id, NodeName From)
     public DateTimeOffset? RunsAt { get; init; }
 }
 
+/// <summary>A host of the zone that a drill takes down.</summary>
+/// <param name="Node">The host.</param>
+/// <param name="StruckSession">Its session when the fault was committed; null before.</param>
+internal sealed record DrillHost(NodeName Node, Session? StruckSession = null);
+
 /// <summary>The open drill, or the report of an earlier one.</summary>
 /// <param name="Index">The log entry that began it.</param>
 /// <param name="Kind">The injected fault.</param>
-/// <param name="Node">The target node.</param>
+/// <param name="Node">The name of the target node, or of the target zone.</param>
 /// <param name="BegunAt">When it began.</param>
 internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOffset BegunAt)
 {
     /// <summary>How many timeline events are kept.</summary>
     public const int MaxMoments = 200;
+
+    /// <summary>The hosts of the target zone; empty if the target is a node.</summary>
+    public ImmutableList<DrillHost> Zone { get; init; } = [];
+
+    public IEnumerable<NodeName> Hosts => Zone.IsEmpty ? [Node] : Zone.Select(host => host.Node);
+
+    /// <summary>The drill as each of its hosts experiences it, with that host's name and session.</summary>
+    public IEnumerable<Drill> PerHost() => Zone.IsEmpty
+        ? [this]
+        : Zone.Select(host => this with { Node = host.Node, StruckSession = host.StruckSession });
+
+    /// <summary>The target, for a sentence.</summary>
+    public string Target => Zone.IsEmpty ? Node.Value : $"zone {Node}";
 
     /// <summary>The current phase.</summary>
     public DrillPhase Phase { get; init; }
@@ -157,6 +175,8 @@ internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTime
     /// <inheritdoc cref="EmptiesNode" />
     public static bool Empties(DrillKind kind) => TakesDown(kind) || kind == DrillKind.Storage;
 
+    public bool Hits(NodeName? node) => Zone.IsEmpty ? node == Node : Zone.Exists(host => host.Node == node);
+
     /// <summary>Whether a guest is left on the node, exposed to the fault.</summary>
     public bool IsAtStake(ResourceRecord resource) => RisksAll || resource.Definition.IsCanary;
 
@@ -173,12 +193,12 @@ internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTime
     /// back before it has.
     /// </summary>
     public bool HasTakenDown(ResourceRecord resource, NodeName node) =>
-        node == Node && TakesNodeDown && resource.Owner is null
+        Hits(node) && TakesNodeDown && resource.Owner is null
         && Guests.Exists(hit => hit.Id == resource.Id && hit.RunsAt is null);
 
     /// <summary>Whether this drill keeps a resource off a node, or moves it away.</summary>
     public bool KeepsOff(ResourceRecord resource, NodeName node) =>
-        IsOpen && Interrupted is null && node == Node && Kind switch
+        IsOpen && Interrupted is null && Hits(node) && Kind switch
         {
             DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage =>
                 Phase < DrillPhase.Returning && !IsAtStake(resource),

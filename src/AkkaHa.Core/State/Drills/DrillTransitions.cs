@@ -10,27 +10,29 @@ internal static class DrillTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, BeginDrill command)
     {
-        if (!state.Nodes.TryGetValue(command.Node, out var node))
-            return new Applied(state, state.NoSuchHost(command.Node));
+        if (TargetRefusal(state, command.Kind, command.Node) is { } refusal)
+            return new Applied(state, refusal);
         if (state.OpenDrill is { } open)
             return new Applied(
                 state,
-                $"{command.Node}: a drill is already running on {open.Node} "
+                $"{command.Node}: a drill is already running on {open.Target} "
                 + $"({open.Phase.ToString().ToLowerInvariant()}). Run 'akkaha drill show' to see its progress, "
                 + "or 'akkaha drill stop' to stop it.");
         if (!state.IsArmed)
             return new Applied(
                 state,
                 $"{command.Node}: the cluster is disarmed and would not recover guests. Run 'akkaha arm' first.");
-        if (!node.IsOnline)
-            return new Applied(state, $"{command.Node}: it is not online; a drill needs an online node.");
-        if (node.IsEvacuated || node.Leaving is not null)
+        var hosts = state.HostsNamed(command.Node);
+        if (hosts.Find(node => !node.IsOnline) is { } absent)
+            return new Applied(state, $"{absent.Name}: it is not online; a drill needs an online node.");
+        if (hosts.Find(node => node.IsEvacuated || node.Leaving is not null) is { } leaving)
             return new Applied(
-                state, $"{command.Node}: it is in maintenance or about to shut down; finish or cancel that first.");
+                state, $"{leaving.Name}: it is in maintenance or about to shut down; finish or cancel that first.");
         if (command.Rto <= TimeSpan.Zero)
             return new Applied(state, $"{command.Node}: the recovery time must be longer than 0 s.");
         var drill = new Drill(entry.Index, command.Kind, command.Node, command.At)
         {
+            Zone = state.Zones.IsZone(command.Node) ? hosts.ConvertAll(host => new DrillHost(host.Name)) : [],
             PhaseSince = command.At,
             By = command.By,
             Rto = command.Rto,
@@ -54,8 +56,8 @@ internal static class DrillTransitions
     public static Applied Apply(ClusterState state, ScheduleDrill command)
     {
         var schedule = command.Schedule;
-        if (!state.Nodes.ContainsKey(schedule.Node))
-            return new Applied(state, state.NoSuchHost(schedule.Node));
+        if (TargetRefusal(state, schedule.Kind, schedule.Node) is { } refusal)
+            return new Applied(state, refusal);
         var others = state.DrillSchedules.Where(s => s != Find(state, schedule.Kind, schedule.Node));
         return state with { DrillSchedules = [.. others, schedule] };
     }
@@ -90,13 +92,18 @@ internal static class DrillTransitions
                 {
                     StruckAt = command.At,
                     StruckIn = entry.Epoch,
-                    StruckSession = state.Nodes[drill.Node].Session,
+                    StruckSession = drill.Zone.IsEmpty ? state.Nodes[drill.Node].Session : null,
+                    Zone = drill.Zone.ConvertAll(host => host with { StruckSession = state.Nodes[host.Node].Session }),
                     ConflictsBefore = command.Conflicts,
-                    Guests = [.. state.Resources.Values.Where(r => Affects(drill, r)).Select(r => new DrillGuest(r.Id, drill.Node))],
+                    Guests =
+                    [
+                        .. state.Resources.Values.Where(r => Affects(drill, r))
+                            .Select(r => new DrillGuest(r.Id, r.Owner!.Value.Node)),
+                    ],
                 };
-                return After(InjectFault(state, entry, drill), next);
+                return After(OnEachHost(state, drill, (now, host) => InjectFault(now, entry, host)), next);
             case DrillPhase.Healing when drill.StruckAt is not null:
-                return After(RevertFault(state, entry, drill), next);
+                return After(OnEachHost(state, drill, (now, host) => RevertFault(now, entry, host)), next);
             case DrillPhase.Ended:
                 return With(state, next with { Conflicts = command.Conflicts - drill.ConflictsBefore });
             case DrillPhase.Preparing or DrillPhase.Healing or DrillPhase.Returning:
@@ -106,9 +113,33 @@ internal static class DrillTransitions
         }
     }
 
+    private static string? TargetRefusal(ClusterState state, DrillKind kind, NodeName name)
+    {
+        if (!state.Zones.IsZone(name))
+            return state.Nodes.ContainsKey(name) ? null : state.NoSuchHost(name);
+        return !Drill.TakesDown(kind) ? $"{name} is a zone: expected the drill power-off, partition or service-stop."
+            : state.HostsNamed(name).IsEmpty ? $"Zone {name} has no host that runs guests."
+            : null;
+    }
+
+    /// <summary>Changes all hosts, or none if one refuses.</summary>
+    private static Applied OnEachHost(ClusterState state, Drill drill, Func<ClusterState, Drill, Applied> change)
+    {
+        var next = state;
+        foreach (var host in drill.PerHost())
+        {
+            var applied = change(next, host);
+            if (applied.Refusal is { } refusal)
+                return new(state, refusal);
+            next = applied.State;
+        }
+
+        return next;
+    }
+
     /// <summary>Whether the guest runs on the target node and the fault affects it.</summary>
     private static bool Affects(Drill drill, ResourceRecord resource) =>
-        resource is { IsWanted: true, Actual: ActualState.Started, Owner: { } owner } && owner.Node == drill.Node
+        resource is { IsWanted: true, Actual: ActualState.Started, Owner: { } owner } && drill.Hits(owner.Node)
         && drill.Kind switch
         {
             DrillKind.Maintenance or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => true,
@@ -144,7 +175,7 @@ internal static class DrillTransitions
     /// alive and runs nothing, its own report then serves as the proof.
     /// </summary>
     private static ClusterState Withdraw(ClusterState state, Drill drill) =>
-        drill is { Kind: DrillKind.PowerOff, CutsPower: false, StruckAt: not null }
+        drill is { Kind: DrillKind.PowerOff, CutsPower: false, StruckAt: not null, Zone.IsEmpty: true }
         && state.Nodes[drill.Node] is { Condition: NodeCondition.Lost, Power.IsOn: false } node
             ? state.With(node with { Power = null })
             : state;

@@ -106,7 +106,7 @@ internal static class NodeTransitions
         if (node.Condition != NodeCondition.Online)
             return new Applied(state, $"{command.Boot}: it is lost or offline already.");
         // A loss that a drill causes does not count against the node.
-        var isDrill = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
+        var isDrill = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Hits(node.Name);
         var losses = node.Leaving is null && !isDrill ? Quarantine.With(node.Losses, command.At) : node.Losses;
         var marked = node with
         {

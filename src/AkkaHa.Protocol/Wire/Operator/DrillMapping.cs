@@ -19,10 +19,14 @@ internal static class DrillMapping
                 Drill = m.Drill,
                 Kind = (int)m.Kind,
                 LastsTicks = m.Lasts.Ticks,
+                Spared = { m.Spared.Select(node => node.Value) },
             },
             DrillBlowPb.Parser,
             w => new DrillFault(
-                w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))),
+                w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))
+            {
+                Spared = [.. w.Spared.Select(ModelMapping.Node)],
+            }),
         Codec.Of<DrillPowerCut, DrillPowerCutPb>(
             "drill.power-cut",
             m => new() { Drill = m.Drill, Distrusted = { m.Distrusted } },
@@ -159,6 +163,7 @@ internal static class DrillMapping
             UsesWatchdog = drill.UsesWatchdog,
             StruckIn = drill.StruckIn == default ? null : drill.StruckIn.ToWire(),
             StruckSession = drill.StruckSession?.ToWire(),
+            Zone = { drill.Zone.Select(ToWire) },
             Guests = { drill.Guests.Select(ToWire) },
             Timeline = { drill.Timeline.Select(ToWire) },
             Issues = { drill.Issues },
@@ -192,6 +197,7 @@ internal static class DrillMapping
         StruckSession = wire.StruckSession?.FromWire(),
         RecoveredAt = TimeMapping.Time(wire.HasRecoveredAtTicks, wire.RecoveredAtTicks),
         Interrupted = wire.HasInterrupted ? wire.Interrupted : null,
+        Zone = [.. wire.Zone.Select(h => new DrillHost(ModelMapping.Node(h.Node), h.StruckSession?.FromWire()))],
         Guests = [.. wire.Guests.Select(FromWire)],
         Timeline = [.. wire.Timeline.Select(FromWire)],
         Issues = [.. wire.Issues],
@@ -229,6 +235,9 @@ internal static class DrillMapping
         RecoveredAt = TimeMapping.Time(wire.HasRecoveredAtTicks, wire.RecoveredAtTicks),
         Conflicts = wire.HasConflicts ? wire.Conflicts : null,
     };
+
+    private static DrillHostPb ToWire(DrillHost host) =>
+        new() { Node = host.Node.Value, StruckSession = host.StruckSession?.ToWire() };
 
     private static DrillMomentPb ToWire(DrillMoment moment) =>
         new() { AtTicks = moment.At.UtcTicks, Event = moment.Event, Subject = moment.Subject, Text = moment.Text };

@@ -80,7 +80,7 @@ internal sealed class DrillTranscript
                 _cluster.DrillProblem = new DrillProblem(_cluster.State.Drills[^1].Index, string.Join(' ', words[1..]));
                 break;
             case "blow":
-                return [DrillFault.Due(_cluster.State, _cluster.Seen()) is { } blow ? FormattableString.Invariant($"{blow.Session.Node} is told: {DrillTexts.Name(blow.Kind)} for {blow.Lasts.TotalSeconds:0} s") : "nobody is told anything"];
+                return [DrillFault.Due(_cluster.State, _cluster.Seen()).SingleOrDefault() is { } blow ? FormattableString.Invariant($"{blow.Session.Node} is told: {DrillTexts.Name(blow.Kind)} for {blow.Lasts.TotalSeconds:0} s") : "nobody is told anything"];
             case "conflict":
                 _conflicts++;
                 break;
