@@ -51,7 +51,8 @@ internal sealed class DrillRescueActor : TimedActor
         if (!Timers.IsTimerActive("ask"))
             return;
         Timers.Cancel("ask");
-        if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (all, after, distrusted))
+        var now = Context.System.Scheduler.Now;
+        if (DrillRescue.Due(replica.Committed, _node.Self, now) is var (all, after, distrusted))
             Timers.StartSingleTimer(
                 "begin", new SwitchDue(all, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted }), after);
         else

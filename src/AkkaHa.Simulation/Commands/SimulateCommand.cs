@@ -37,6 +37,11 @@ internal static class SimulateCommand
         Description =
             $"Kinds of faults, separated by commas: {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}.",
     };
+    private static readonly Option<bool> _zones = new("--zones")
+    {
+        Description = "Give zones to every seed that has faults. Default: to a fifth of them.",
+    };
+
     private static readonly Option<int?> _jobs = new("--jobs")
     {
         Description = "Seeds to run in parallel. Default: the number of CPUs.",
@@ -103,7 +108,7 @@ internal static class SimulateCommand
             "Run whole clusters in virtual time under seeded faults and check the safety rules after every event.")
         {
             _scenarios, _falseAlarms, _seeds, _seed, _nodes, _vms, _hours, _minutes, _faults, _jobs, _trace, _log, _json,
-            _replay, _save, _shrink, _stopAfter, _config, _state, _drill, _decisions, new HelpOption(),
+            _replay, _save, _shrink, _stopAfter, _config, _state, _drill, _decisions, _zones, new HelpOption(),
         };
         // Ctrl-C still prints the summary. The simulation polls the token, because nothing else can run in its process.
         using var interrupted = new CancellationTokenSource();
@@ -178,6 +183,7 @@ internal static class SimulateCommand
             HasSwitchOutages = true,
             HasOrderlyStops = true,
             ChecksStandbys = true,
+            ShareWithZones = parsed.GetValue(_zones) ? 1 : ZoneFaults.UsualShare,
             HasLastFailures = true,
             HasReplicas = true,
             HasQuietDays = true,

@@ -156,6 +156,9 @@ public enum FaultKind
 
     /// <summary>A machine's hypervisor answers, but can start no guest, not even that of a trial.</summary>
     HypervisorBroken,
+
+    /// <summary>The machines named lose mains power at once, and so do their BMCs and PDUs.</summary>
+    ZoneLoss,
 }
 
 /// <summary>A fault to inject.</summary>

@@ -96,6 +96,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.PowerCut:
                 machine.CutMains();
                 return machine.RestoreMains;
+            case FaultKind.ZoneLoss:
+                return nodes.Select(world.Machine).Select(CutWithDevices).Aggregate((all, next) => all + next);
             case FaultKind.Reset when world.Settings.HasEventLogs:
                 machine.Panic();
                 return () => ResetAfterPanic(machine);
@@ -292,6 +294,14 @@ internal sealed class FaultInjector(SimulatedWorld world)
     {
         machine.Disk.Health = health;
         return () => machine.Disk.Health = DiskHealth.Healthy;
+    }
+
+    private static Action CutWithDevices(Machine machine)
+    {
+        var revive = machine.Outlets.Append(machine.Bmc).Select(device => PowerDevice(device, ControlHealth.Dead))
+            .Aggregate((all, next) => all + next);
+        machine.CutMains();
+        return revive + machine.RestoreMains;
     }
 
     private static Action PowerDevice(PowerControl control, ControlHealth health)

@@ -17,6 +17,7 @@ internal sealed class VerdictOracle(SimulatedWorld world)
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
 
     private Dictionary<ResourceId, (TimeSpan Since, GuestVerdict Verdict)> _protected = [];
+    private Dictionary<ResourceId, TimeSpan> _survivesZoneSince = [];
     private TimeSpan _shownAt;
 
     // Without a CRM's answer the operator sees every verdict as unknown.
@@ -29,6 +30,10 @@ internal sealed class VerdictOracle(SimulatedWorld world)
             where guest.ShownVerdict is { State: ProtectionState.Protected }
             let since = IsCurrent && _protected.TryGetValue(guest.Id, out var known) ? known.Since : world.Elapsed
             select (guest.Id, (since, guest.ShownVerdict!))).ToDictionary();
+        _survivesZoneSince = status.Resources.Where(guest => guest.Verdict is { Zone: { Objection: null } })
+            .ToDictionary(
+                guest => guest.Id,
+                guest => IsCurrent ? _survivesZoneSince.GetValueOrDefault(guest.Id, world.Elapsed) : world.Elapsed);
         _shownAt = world.Elapsed;
     }
 
@@ -37,13 +42,15 @@ internal sealed class VerdictOracle(SimulatedWorld world)
     [
         .. from guest in _protected
            where IsCurrent && world.Elapsed - guest.Value.Since >= Steady && Writes(guest.Key, victim)
+           where failure != FaultKind.ZoneLoss
+               || (_survivesZoneSince.TryGetValue(guest.Key, out var since) && world.Elapsed - since >= Steady)
            let losesDevice = failure == FaultKind.PowerCut && !victim.Bmc.HasOwnPower
            where !(losesDevice && guest.Value.Verdict.Gap?.Reason == Reasons.DeviceOnly)
            select guest.Key,
     ];
 
-    public bool HaveLeft(List<ResourceId> guests, Machine victim) =>
-        guests.TrueForAll(id => world.Machines.Values.Any(machine => machine != victim && Writes(id, machine)));
+    public bool HaveLeft(List<ResourceId> guests, List<Machine> victims) =>
+        guests.TrueForAll(id => world.Machines.Values.Except(victims).Any(machine => Writes(id, machine)));
 
     /// <summary>A guest may also have outlasted the failure on its own host.</summary>
     public void RequireBack(List<ResourceId> guests, Fault failure)

@@ -6,12 +6,13 @@ namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
 /// Tests the verdicts at the end of a run. The healed cluster suffers some damage that stays, has time to notice it,
-/// and then loses one host for good.
+/// and then loses one host or zone for good.
 /// </summary>
 internal static class LastFailure
 {
+    public const double ForGood = 3600;
+
     private const double Share = 0.15;
-    private const double ForGood = 3600;
 
     // The fence devices are tested every five minutes, and all else is noticed within one.
     private const double DeviceTestSeconds = 330;
@@ -62,14 +63,16 @@ internal static class LastFailure
         }
 
         // A host without a protected guest would test nothing.
-        var victim = world.Machines.Values.Prepend(world.Machine(world.NodeOf(failure.Nodes[0])))
-            .FirstOrDefault(machine => oracle.Promised(machine, failure.Kind).Count > 0);
-        if (victim is null)
+        List<Machine> named = [.. failure.Nodes.Select(world.NodeOf).Select(world.Machine)];
+        List<Machine> victims = failure.Kind == FaultKind.ZoneLoss
+            ? named
+            : [.. named.Concat(world.Machines.Values).Where(m => oracle.Promised(m, failure.Kind).Count > 0).Take(1)];
+        var promised = victims.SelectMany(victim => oracle.Promised(victim, failure.Kind)).ToList();
+        if (promised.Count == 0)
             return;
-        var promised = oracle.Promised(victim, failure.Kind);
-        failure = failure with { AtSeconds = 0, Nodes = [victim.Name.Value] };
+        failure = failure with { AtSeconds = 0, Nodes = [.. victims.Select(victim => victim.Name.Value)] };
         faults.Schedule(failure);
-        world.RunUntil(() => oracle.HaveLeft(promised, victim), RecoveryLimit);
+        world.RunUntil(() => oracle.HaveLeft(promised, victims), RecoveryLimit);
         if (world.Oracles.Violation is null && !world.Settings.Stop.IsCancellationRequested)
             oracle.RequireBack(promised, failure);
     }

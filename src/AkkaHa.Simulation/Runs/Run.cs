@@ -63,6 +63,7 @@ public sealed class Run
                 Seed = plan.Seed,
                 Nodes = [.. Enumerable.Range(1, plan.Nodes + (plan.HasArbiter ? 1 : 0)).Select(n => new NodeName(Swarm.Node(n)))],
                 Arbiters = plan.HasArbiter ? [new NodeName(Swarm.Node(plan.Nodes + 1))] : [],
+                Zones = plan.Zones,
                 HasBmcs = plan.HasBmcs,
                 MemoryMib = plan.VmsPerMachine * VmMemoryMib,
                 NodeConfiguration = plan.HasWatchdogs ? "watchdog.device = simulated\n" + plan.Configuration : plan.Configuration,
@@ -133,6 +134,9 @@ public sealed class Run
                 () => _world.Oracles.Log.Groups.ContainsKey(Restricted.Name));
         for (var n = 1; n <= _plan.Vms; n++)
             Add(ResourceId.Vm(FirstVm + n));
+        if (_plan.KeepsZonesApart)
+            SubmitUntilDone(() => new PutAffinity(ZoneFaults.Rule), FirstAdd,
+                () => _isHealed || _world.Oracles.State.Affinity.Count > 0);
         if (_plan.HasReplicas && ReplicaSteps.Begin(_world, VmMemoryMib) is var container)
             SubmitUntilDone(() => new AddResource(container, RequestedState.Started), FirstAdd,
                 () => _world.Oracles.Log.Requested.ContainsKey(container.Id));
@@ -260,7 +264,7 @@ public sealed class Run
         if (_diskRestore.IsOpen && step.Verb is ("no-vote" or "expected"))
             return;
         var node = _world.NodeOf(step.Node);
-        NodeName To() => _world.NodeOf(step.To!);
+        NodeName To() => _plan.Zones.Contains(step.To!) ? new(step.To!) : _world.NodeOf(step.To!);
         ResourceId Id() => ResourceId.Parse(step.Resource);
         Action act = step.Verb switch
         {

@@ -59,6 +59,12 @@ public sealed record RunPlan
     /// <summary>How many of the VMs are restricted to the first node.</summary>
     public int RestrictedVms { get; init; }
 
+    /// <summary>The zone of each node, in order; empty for none.</summary>
+    public ImmutableArray<string> Zones { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Whether a strict rule keeps the first two VMs in different zones.</summary>
+    public bool KeepsZonesApart { get; init; }
+
     /// <summary>Whether machines have power devices.</summary>
     public bool HasBmcs { get; init; } = true;
 

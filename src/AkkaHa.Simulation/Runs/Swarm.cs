@@ -46,6 +46,9 @@ public sealed record SwarmOptions
     /// <inheritdoc cref="RunPlan.ChecksStandbys" />
     public bool ChecksStandbys { get; init; }
 
+    /// <summary>The share of the runs whose nodes have zones, which fail and are cut off from each other.</summary>
+    public double ShareWithZones { get; init; }
+
     /// <summary>Whether some runs end with a failure that tests the verdicts.</summary>
     public bool HasLastFailures { get; init; }
 
@@ -125,7 +128,7 @@ public static class Swarm
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
             .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop])
-            .Except([.. LostHeartbeats.Kinds, FaultKind.HypervisorBroken]),
+            .Except([.. LostHeartbeats.Kinds, FaultKind.HypervisorBroken, FaultKind.ZoneLoss]),
     ];
 
     /// <summary>The plan of a seed.</summary>
@@ -136,6 +139,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options is { ShareWithZones: > 0, Faults.IsEmpty: true })
+            return ZoneFaults.AddTo(Draw(seed, options with { ShareWithZones = 0 }), options.ShareWithZones);
         if (options is { HasLastFailures: true, Faults.IsEmpty: true })
             return LastFailure.AddTo(Draw(seed, options with { HasLastFailures = false }));
         if (options is { HasOrderlyStops: true, Faults.IsEmpty: true })

@@ -37,8 +37,10 @@ internal sealed class WorldConfiguration
         string VoteSettings(NodeName n) => world.Live is null
             ? $", votes = {(voters.Contains(n) ? 1 : 0)}{(world.Arbiters.Contains(n) ? ", role = arbiter" : "")}"
             : "";
+        var zones = world.Nodes.OrderBy(n => n.Value.Length).ThenBy(n => n).Zip(world.Zones).ToDictionary();
+        string Zone(NodeName n) => zones.TryGetValue(n, out var zone) ? $", zone = {zone}" : "";
         var nodes = string.Join('\n', world.Nodes.Select(n => string.Create(
-            CultureInfo.InvariantCulture, $"{n} {{ address = \"{n}:{Port}\"{VoteSettings(n)} }}")));
+            CultureInfo.InvariantCulture, $"{n} {{ address = \"{n}:{Port}\"{VoteSettings(n)}{Zone(n)} }}")));
         (_world, SharedText) = (world, $"akkaha.nodes {{\n{nodes}\n}}\n");
         var plugins = Plugins(world);
         foreach (var name in world.Nodes)

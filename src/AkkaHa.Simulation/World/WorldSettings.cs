@@ -15,6 +15,9 @@ internal sealed record WorldSettings
     /// <summary>Nodes that vote and run neither a VM nor the CRM.</summary>
     public ImmutableSortedSet<NodeName> Arbiters { get; init; } = [];
 
+    /// <summary>The zones of the first nodes, in order.</summary>
+    public IReadOnlyList<string> Zones { get; init; } = [];
+
     public bool HasBmcs { get; init; } = true;
 
     public bool HasSystemUuids { get; init; }

@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <summary>Finds the problems that refuse or stop rolling maintenance.</summary>
 internal static class RollingChecks
 {
-    /// <summary>Fills in the defaults. It goes zone by zone, and ends at the CRM's node so that it moves once.</summary>
+    /// <summary>Fills in the defaults. It goes zone by zone. The CRM's node comes last, so it moves once.</summary>
     public static BeginRolling Complete(ClusterState state, BeginRolling request, Observations seen)
     {
         var hosts = state.Nodes.Values.Where(node => !node.Maintenance).Select(node => node.Name);

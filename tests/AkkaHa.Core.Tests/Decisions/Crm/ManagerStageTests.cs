@@ -6,7 +6,8 @@ public sealed class ManagerStageTests
 {
     [Fact]
     public void Nodes_come_before_guests_and_guests_that_are_down_before_misplaced_ones() => Assert.Equal(
-        "hand-overs, feature level, exemptions, initial policy, zones, nodes, audit, lifecycle, starts, data, storage failures, "
+        "hand-overs, feature level, exemptions, initial policy, zones, nodes, "
+        + "audit, lifecycle, starts, data, storage failures, "
         + "evacuation, uplink repair, rule repair, failback, "
         + "boot facts, stopped rolling, drills",
         string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
