@@ -42,7 +42,12 @@ internal sealed class NodeProps(NodeContext context)
 
     public Props Membership(IActorRef events) => Props.Create(() => new MembershipObserver(_node, events));
 
-    public Props Resolver() => Props.Create(() => new ResolverActor(_node, _fencing, context.Resolver));
+    public Props Resolver()
+    {
+        // All members must choose the same side. One of 0.5.0 ignores the storage, and has no zones either.
+        Func<bool> lacksStorage = () => !_settings().Zones.IsEmpty && _guard.Freeze is { LacksStorage: true };
+        return Props.Create(() => new ResolverActor(_node, _fencing, context.Resolver, lacksStorage));
+    }
 
     public Props Bootstrap(IActorRef membership, IActorRef? marks = null)
     {

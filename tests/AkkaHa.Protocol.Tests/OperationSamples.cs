@@ -52,7 +52,9 @@ internal static class OperationSamples
         new ShutdownQuery(Shutdown),
         new ShutdownStatus(new(3, Node, 4), Shutdown, TimeSpan.FromSeconds(9), 1),
         new OptionsQuery(),
-        new OptionsReply(new(true, true, TimeSpan.FromHours(1)), [new("web01", Node, SkipKind.Exempt, "tag")]),
+        new OptionsReply(
+            new(true, true, TimeSpan.FromHours(1)) { ReservesZone = true },
+            [new("web01", Node, SkipKind.Exempt, "tag")]),
         new ProtectionReply([Verdict]),
         new RollingReply(Run with { Problem = null, Done = 0 }, "pve1 to report"),
         new HostJob(7, Boot, RollingPhase.Executing, "upgrade", true, true),

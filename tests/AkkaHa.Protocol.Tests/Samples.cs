@@ -624,7 +624,10 @@ internal static class Samples
         new MemberReports(
         [
             new DatedReport(new HearingReport(_peer, 5, [new Peer(_pve2, 78)], true, _electorate) { Stalled = [new Peer(_pve2, 78)], Missing = [new Peer(_pve2, 80)], Off = [new Peer(_pve2, 79)] }, TimeSpan.FromMilliseconds(200)),
-            new DatedReport(new HearingReport(new Peer(_pve2, 78), 6, [], false, new Electorate(ConfigurationVersion.None, [_pve2])), TimeSpan.Zero),
+            new DatedReport(new HearingReport(new Peer(_pve2, 78), 6, [], false, new Electorate(ConfigurationVersion.None, [_pve2]))
+            {
+                LacksStorage = true,
+            }, TimeSpan.Zero),
         ]),
         new SetProposal(_peer, 12, [_peer, new Peer(_pve2, 78)], new ConfigurationVersion(2, 11)),
         new SetAnswer(_peer, 12, null),

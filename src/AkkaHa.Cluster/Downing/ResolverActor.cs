@@ -32,6 +32,7 @@ internal sealed class ResolverActor : TimedActor
 
     private readonly LocalNode _node;
     private readonly FenceDevices _fencing;
+    private readonly Func<bool> _lacksStorage;
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<Address, Reachability> _reachability = [];
@@ -52,9 +53,9 @@ internal sealed class ResolverActor : TimedActor
         ReplicaConfiguration Replica,
         ImmutableArray<(Member Member, MemberSight Sight)> Members);
 
-    public ResolverActor(LocalNode node, FenceDevices fencing, ResolverSettings settings)
+    public ResolverActor(LocalNode node, FenceDevices fencing, ResolverSettings settings, Func<bool> lacksStorage)
     {
-        (_node, _fencing) = (node, fencing);
+        (_node, _fencing, _lacksStorage) = (node, fencing, lacksStorage);
         _self = new Peer(node.Self, _cluster.SelfUniqueAddress.Uid);
         _resolver = new VoteMajority(_self, settings, Now);
         Receive<CheckDue>(_ =>
@@ -224,7 +225,10 @@ internal sealed class ResolverActor : TimedActor
             _self,
             [.. members.Select(m => m.Sight)],
             Electorate.Of(_replica.Configuration, _node.Voters),
-            _replica.IsSound);
+            _replica.IsSound) with
+        {
+            LacksStorage = _lacksStorage(),
+        };
         _cachedView = new CachedView(view, state, _replica, members);
         return view;
     }
@@ -241,6 +245,7 @@ internal sealed class ResolverActor : TimedActor
     private bool IsCurrent(CachedView cached, ClusterEvent.CurrentClusterState state) =>
         ReferenceEquals(cached.State, state)
         && ReferenceEquals(cached.Replica, _replica)
+        && cached.View.LacksStorage == _lacksStorage()
         && cached.Members.All(m => IsUnchanged(m.Member.Address, m.Sight));
 
     private bool IsUnchanged(Address member, MemberSight before) =>

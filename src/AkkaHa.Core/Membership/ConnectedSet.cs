@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// Finds the best set of members that can all reach each other: most votes, then most members, then the one with the
-/// CRM, then most hosts, then the lowest names. Members with the same input compute the same set.
+/// Finds the best set of members that can all reach each other: most votes, then most members, then fewest without
+/// storage, then the one with the CRM, then most hosts, then the lowest names.
+/// Members with the same input compute the same set.
 /// </summary>
 /// <remarks>
 /// This is a maximum clique search (Bron-Kerbosch, with a pivot and bounds). It ends at once if few links are cut.
@@ -27,14 +28,16 @@ internal static class ConnectedSet
     /// <param name="hosts">
     /// The members that are not arbiters. An excluded host may lose its guests; an arbiter has none.
     /// </param>
+    /// <param name="lacksStorage">Whether a member has lost a shared storage, and so could run no guest.</param>
     public static ImmutableSortedSet<Peer> Best(
         ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote,
-        Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
+        Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null,
+        Func<Peer, bool>? lacksStorage = null)
     {
         if (members.Count > MaxMembers)
             throw new ArgumentOutOfRangeException(
                 nameof(members), members.Count, FormattableString.Invariant($"a cluster has at most {MaxMembers} members"));
-        var search = new Search(members, apart, hasVote, crm, hosts ?? []);
+        var search = new Search(members, apart, hasVote, crm, hosts ?? [], lacksStorage);
         search.Run(holding is { } self ? members.IndexOf(self) : null);
         return search.Best;
     }
@@ -50,12 +53,13 @@ internal static class ConnectedSet
         private readonly UInt128 _votes;
         private readonly UInt128 _crm;
         private readonly UInt128 _hosts;
+        private readonly UInt128 _withoutStorage;
         private UInt128 _best;
         private int _steps;
 
         public Search(
             ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote,
-            Peer? crm, ImmutableSortedSet<Peer> hosts)
+            Peer? crm, ImmutableSortedSet<Peer> hosts, Func<Peer, bool>? lacksStorage)
         {
             _members = members;
             _neighbours = new UInt128[members.Count];
@@ -67,6 +71,8 @@ internal static class ConnectedSet
                     _crm = Bit(i);
                 if (hosts.Contains(members[i]))
                     _hosts |= Bit(i);
+                if (lacksStorage?.Invoke(members[i]) == true)
+                    _withoutStorage |= Bit(i);
                 _neighbours[i] = All & ~Bit(i);
             }
 
@@ -143,6 +149,8 @@ internal static class ConnectedSet
             var difference = Count(set & _votes) - Count(_best & _votes);
             if (difference == 0)
                 difference = Count(set) - Count(_best);
+            if (difference == 0)
+                difference = Count(_best & _withoutStorage) - Count(set & _withoutStorage);
             if (difference == 0)
                 difference = Count(set & _crm) - Count(_best & _crm);
             if (difference == 0)

@@ -22,10 +22,13 @@ internal sealed record HearingReport(
     /// <summary>The silent members whose fence devices read off.</summary>
     public ImmutableSortedSet<Peer> Off { get; init; } = [];
 
+    /// <inheritdoc cref="Surroundings.LacksStorage" />
+    public bool LacksStorage { get; init; }
+
     /// <summary>Whether an earlier report of the same member had the same content.</summary>
     public bool SaysTheSameAs(HearingReport earlier) =>
         Votes == earlier.Votes && Hears.IsSameAs(earlier.Hears) && Stalled.IsSameAs(earlier.Stalled)
-        && Missing.IsSameAs(earlier.Missing) && Off.IsSameAs(earlier.Off)
+        && Missing.IsSameAs(earlier.Missing) && Off.IsSameAs(earlier.Off) && LacksStorage == earlier.LacksStorage
         && (ReferenceEquals(Electorate, earlier.Electorate) || Electorate == earlier.Electorate);
 }
 

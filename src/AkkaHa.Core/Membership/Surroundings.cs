@@ -54,6 +54,9 @@ internal sealed record Surroundings
     /// <summary>Whether this node is a voter with a healthy replica.</summary>
     public bool Votes { get; init; }
 
+    /// <summary>Whether this node cannot write its heartbeat to a shared storage.</summary>
+    public bool LacksStorage { get; init; }
+
     /// <summary>The newest voters according to the local replica, or else the settings.</summary>
     public required Electorate Electorate { get; init; }
 
@@ -85,5 +88,6 @@ internal sealed record Surroundings
         || (earlier is not null && Votes == earlier.Votes && Crm == earlier.Crm && Electorate == earlier.Electorate
             && Settled.IsSameAs(earlier.Settled) && Joining.IsSameAs(earlier.Joining)
             && Hears.IsSameAs(earlier.Hears) && Stalled.IsSameAs(earlier.Stalled)
-            && Missing.IsSameAs(earlier.Missing) && Hosts.IsSameAs(earlier.Hosts));
+            && Missing.IsSameAs(earlier.Missing) && Hosts.IsSameAs(earlier.Hosts)
+            && LacksStorage == earlier.LacksStorage);
 }

@@ -93,6 +93,7 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
             Stalled = seen.Stalled,
             Missing = gone,
             Off = power.Off,
+            LacksStorage = seen.LacksStorage,
         };
         var reports = Reports.Without(peer => !members.Contains(peer), now, Settings.ReportTtl).With(own, now);
         if (steady is not null && ReferenceEquals(steady.Content, reports.Content))
@@ -194,9 +195,11 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
                     + $"{electorate.Voters.Count} votes, and {electorate.Majority} are needed"));
         }
 
-        var best = ConnectedSet.Best(settled, cut, HasVote, view.Crm, hosts: view.Hosts);
-        var bestWithoutChanging = ConnectedSet.Best(
-            settled, Links.Apart(withChanging: true, now), HasVote, view.Crm, hosts: view.Hosts);
+        bool LacksStorage(Peer p) => Reports.Of(p) is { LacksStorage: true };
+        ImmutableSortedSet<Peer> Best(IEnumerable<(Peer, Peer)> apart) =>
+            ConnectedSet.Best(settled, apart, HasVote, view.Crm, hosts: view.Hosts, lacksStorage: LacksStorage);
+        var best = Best(cut);
+        var bestWithoutChanging = Best(Links.Apart(withChanging: true, now));
         if (!best.SetEquals(bestWithoutChanging))
             return new Verdict.Wait($"links are changing: {Links.Describe(LinkCondition.Changing, now)}");
         // A joining member that is cut off from one that stays would keep all other joining members from coming up.

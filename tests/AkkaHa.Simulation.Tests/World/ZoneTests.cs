@@ -64,6 +64,7 @@ public sealed class ZoneTests
     }
 
     [SimulatedTheory]
+    [InlineData("n1", "n2")]
     [InlineData("n3", "n4")]
     public void When_the_link_between_zones_fails_the_side_with_the_storage_keeps_its_guests(string one, string two)
     {

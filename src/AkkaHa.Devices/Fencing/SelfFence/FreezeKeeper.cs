@@ -84,6 +84,19 @@ internal sealed class FreezeKeeper
         }
     }
 
+    /// <summary>Whether it has missed two heartbeats in an area. The storage probes take far longer to tell.</summary>
+    internal bool LacksStorage
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _state.Permit is { } permit && permit.Terms.Areas.Any(
+                    area => _bootTime() - _writtenAt.GetValueOrDefault(area) > 2.5 * Interval);
+            }
+        }
+    }
+
     /// <summary>The watchdog feeder that can hold the guests; null without a watchdog.</summary>
     internal IHoldFeeder? Feeder { get; init; }
 

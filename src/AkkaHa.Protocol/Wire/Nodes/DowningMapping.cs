@@ -28,6 +28,7 @@ internal static class DowningMapping
                 Sequence = report.Sequence,
                 AgeMicros = age.Ticks / TimeSpan.TicksPerMicrosecond,
                 Votes = report.Votes,
+                LacksStorage = report.LacksStorage,
                 Electorate = (uint)electorates.IndexOf(report.Electorate),
             };
             entry.Hears.AddRange(report.Hears.Select(p => (uint)members.IndexOf(p)));
@@ -56,6 +57,7 @@ internal static class DowningMapping
                 {
                     Stalled = [.. r.Stalled.Select(h => At(members, h))],
                     Missing = [.. r.Missing.Select(h => At(members, h))],
+                    LacksStorage = r.LacksStorage,
                     Off = [.. r.Off.Select(h => At(members, h))],
                 },
                 TimeSpan.FromMicroseconds(r.AgeMicros))),
