@@ -21,6 +21,7 @@ namespace AkkaHa.Cluster.Tests.Crm;
 
 /// <summary>All actors of one node as the HA manager of Assets/proxmox.py. Its guests have no processes.</summary>
 [Trait("Tier", "System")]
+[Collection(RealTimeCollection.Name)]
 public sealed class ProxmoxHaTests : IAsyncLifetime
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);

@@ -25,7 +25,7 @@ def replace(name, content):
 
 def read(name):
     """The sections of a file, by (type, name)."""
-    sections = {}
+    sections: dict[tuple[str, ...], dict[str, str]] = {}
     for line in filter(str.strip, text(f'ha/{name}.cfg').splitlines()):
         if line[0].isspace():
             key, _, value = line.strip().partition(' ')
@@ -114,8 +114,10 @@ def run(words, options):
             drop('groups', name)
         case ['crm-command', 'node-maintenance', verb, node]:
             queue(f'{verb}-node-maintenance', node)
-        case ['crm-command', *request] | [*request] if request[0] in ('migrate', 'relocate', 'stop', 'disarm-ha', 'arm-ha'):
+        case ['crm-command', *request]:
             queue(*request)
+        case ['migrate' | 'relocate', *_]:
+            queue(*words)
         case _:
             sys.exit(f'unknown command {words}')
 

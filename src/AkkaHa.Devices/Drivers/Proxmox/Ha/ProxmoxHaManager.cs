@@ -49,6 +49,8 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
 
     public async Task<HaConfig?> ReadAsync()
     {
+        // Files that were read just before the node regained its quorum may be outdated.
+        var hadQuorum = (await cluster.RecentAsync().ConfigureAwait(false)).IsQuorate;
         if (await CallAsync(_folder.ReadAsManager).ConfigureAwait(false) is not { } texts)
         {
             _published = null;
@@ -60,7 +62,7 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
         var isNew = (_parsed?.Texts, _parsed?.Features) != (texts, known.Value);
         // A guest that has just been listed or removed may be newer than the shared view.
         var view = await (isNew ? cluster.ReadAsync() : cluster.RecentAsync()).ConfigureAwait(false);
-        if (!view.IsQuorate)
+        if (!hadQuorum || !view.IsQuorate)
             throw new IOException(ProxmoxReadiness.NoQuorum);
         if (isNew)
             _parsed = (texts, known.Value, HaParser.Parse(texts, known.Value));
@@ -127,9 +129,8 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
     private static ConfiguredGuest Configured(ProxmoxConfig config, ProxmoxView view)
     {
         var node = new NodeName(config.Node);
-        return new(
-            node, Describe)
-        { UnsettledBy = config.IsBeingCreated || config.Lock == "migrate" ? config.Lock : null };
+        var isUnsettled = config.IsBeingCreated || config.Lock == "migrate";
+        return new(node, Describe) { UnsettledBy = isUnsettled ? config.Lock : null };
 
         ResourceDefinition Describe()
         {
