@@ -101,9 +101,12 @@ function actions({ id, actual, requested }, targets, force) {
   const power = requested === 'started' ? button('stop', 'Stop', 'operator', stop)
     : button('start', 'Start', 'operator', () => request('Start', { requested: 'started' }));
   power.dataset.slot = 'power';
+  const restart = async () => await sure(`Shut ${titleOf(id)} down, and start it again?`, 'Restart')
+    && order(`Restart of ${titleOf(id)} requested`, 'POST', `${path}/restart`);
   const retry = () => order(`Retry of ${titleOf(id)} requested`, 'POST', `${path}/clear`);
   return h('div', { class: 'row actions' },
     power,
+    requested === 'started' && actual === 'started' && button('restart', 'Restart', 'operator', restart),
     requested !== 'ignored' && button('ignore', 'Ignore', 'operator', ignore),
     actual === 'error' && button('clear', 'Retry', 'operator', retry),
     actual === 'started' && targets.length > 0 && h('span', { class: 'row' }, field('Target', to),

@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
 using NodeStatus = AkkaHa.Protocol.Operator.NodeStatus;
@@ -145,6 +146,19 @@ public sealed class CommandTests(Chromium chromium) : IClassFixture<Chromium>
         await browser.IsTold("Cluster shutdown started");
         await HasFocus("#begin-shutdown");
         Assert.True(api.Submitted() is [{ Command: SetRequested }, { Command: BeginShutdown }]);
+    }
+
+    [BrowserFact]
+    public async Task An_operator_restarts_a_guest()
+    {
+        await using var api = await Serve(_ => null);
+        await using var browser = await chromium.SignIn(api.Address, "operator");
+        await browser.Show("guest/vm:100");
+
+        await browser.Click("#restart", "dialog .danger");
+
+        await browser.IsTold("Restart of web0 (vm:100) requested");
+        Assert.True(api.Submitted() is [{ Command: RestartResource { Id.Number: 100 } }]);
     }
 
     [BrowserFact]

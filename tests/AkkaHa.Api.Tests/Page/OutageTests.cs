@@ -181,12 +181,11 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
     {
         await using var api = await ServedApi.StartWithNetwork();
         var drill = Recovered(Proven(Lost(new("pve2"), 120)), 120) with { Id = 1, Drill = 9, BackAt = Answers.Fault };
-        var missing = Answers.Event(1) with { Kind = "history-gap", Text = "pve3 did not answer" };
         api.Answer = message => message switch
         {
             StatusRequest => Healthy,
             OutageQuery => new OutageReply([drill, Recovered(Proven(Lost(Pve3, 140, 141)), 141)]),
-            HistoryRequest => new EventsReply([missing, .. Enumerable.Range(2, 30).Select(n => Answers.Event(n))]),
+            HistoryRequest => new EventsReply([Answers.Event(1)]) { Gaps = [new(Pve3, null)] },
             _ => Answers.To(message),
         };
         await using var browser = await chromium.SignIn(api.Address, "viewer");
@@ -198,7 +197,7 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
         await browser.Sees("#outage-50", "Proven off by its fence device bmc.Still open:");
         await browser.Sees("#outage-50 tr", "guest141runs on pve1 after 7.0 s");
         await browser.Sees("#outage-1", "Drill: pve2 failed");
-        await browser.Sees("#events .banner", "pve3 did not answer");
+        await browser.Sees("#events .banner", "pve3");
         Assert.Equal(
             ["detected +3.0 s", "proven off +2.0 s", "guests started +2.0 s"],
             await browser.Page.Locator("#outage-50 .step").AllInnerTextsAsync());
@@ -210,6 +209,7 @@ public sealed class OutageTests(Chromium chromium) : IClassFixture<Chromium>
 
         await browser.Show("guest/vm:140");
         await browser.Sees("with pve3; still down");
+        await browser.Sees("main .banner", "pve3");
     }
 
     [BrowserFact]
