@@ -24,7 +24,7 @@ internal sealed class WhatIf(ClusterState state, Observations seen)
            select guest.Id,
     ];
 
-    /// <summary>The blockers that would keep these guests down until an operator acts.</summary>
+    /// <summary>The blockers that would keep these guests down until an operator acts, or may do so.</summary>
     public Dictionary<ResourceId, StartBlocker> Blockers(
         ImmutableSortedSet<NodeName> failed, IEnumerable<ResourceRecord> guests)
     {
@@ -39,11 +39,15 @@ internal sealed class WhatIf(ClusterState state, Observations seen)
             : !failed.Contains(host) && (blocker.Remedy is not null
                 || (blocker.Kind == BlockerKind.NodeAbsent && after.Nodes[host].MayBeStopped));
 
+        // An outlet that is on again makes a late start wait for its host, even if that never boots.
+        bool MayLast(StartBlocker blocker) =>
+            blocker is { Kind: BlockerKind.PowerUnknown, Host: { } host } && !failed.Contains(host);
         return (
             from guest in after.Resources.Values
             where guest.Actual is ActualState.Recovery or ActualState.Fence
-            let blocker = check.BeforePlacement(guest).Concat(UnseenOverlays.BeforeStart(after, left, guest))
-                .Concat(check.BeforeStart(guest)).FirstOrDefault(Lasts)
+            let all = check.BeforePlacement(guest).Concat(UnseenOverlays.BeforeStart(after, left, guest))
+                .Concat(check.BeforeStart(guest)).ToList()
+            let blocker = all.Find(Lasts) ?? all.Find(MayLast)
             where blocker is not null
             select (guest.Id, blocker)).ToDictionary();
     }

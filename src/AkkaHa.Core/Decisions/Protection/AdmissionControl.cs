@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
 
@@ -75,7 +76,7 @@ internal static class AdmissionControl
 
         forecast.AddRange(
             from target in targets(new TargetCheck(state, seen, settings))
-            where target.Value.Refusal is not null
+            where target.Value.Refusal is { } refusal && refusal.Reason != Reasons.PowerUnread
             select new ExposedGuest(target.Key, target.Value.Refusal!.Text));
         return forecast.FindAll(
             guest => state.Resources[guest.Id].Definition is { IsExpendable: false, IsCanary: false });

@@ -57,13 +57,20 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
         foreach (var target in FailoverForecast.Place(state, _round, _expendable, failed, guests, explains))
         {
             var guest = state.Resources[target.Id];
-            var blocker = blockers.GetValueOrDefault(guest.Id) ?? _borrowed.BeforeFailover(guest);
+            var found = blockers.GetValueOrDefault(guest.Id);
+            var unread = found is { Kind: BlockerKind.PowerUnknown } ? found.Host : null;
+            var blocker = (unread is null ? found : null) ?? _borrowed.BeforeFailover(guest);
             var refusal = target.Target is not { } node ? WithoutTarget(target.Decision!, failed, explainsChoice)
                 : blocker is not null ? new(Reasons.Blocked, TimeSpan.Zero, blocker.Describe())
-                : FaultOn(node, guest);
+                : FaultOn(node, guest) ?? (unread is { } host ? Unread(host) : null);
             yield return new(explainsChoice ? target : target with { Decision = null }, refusal);
         }
     }
+
+    private static Answer Unread(NodeName host) => new(
+        Reasons.PowerUnread,
+        null,
+        $"a late start would wait for {host} if that has power again, since no start guard there lists the guest");
 
     // Placement takes such a node as a last resort, which is no promise.
     private Answer? FaultOn(NodeName node, ResourceRecord guest)

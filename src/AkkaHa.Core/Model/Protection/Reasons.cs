@@ -134,6 +134,10 @@ internal static class Reasons
     public static Reason NotPlaced { get; } =
         Add(new("not-placed-yet", Start, Unknown, "it has just started or moved, and has no forecast yet"));
 
+    public static Reason PowerUnread { get; } = Add(
+        new("power-unread", Start, Unknown, "a host that lacks its start guard is off, but may have power again"),
+        ProblemKinds.NodeDown);
+
     public static Reason StartUnasked { get; } = Add(new("no-candidate", Start, Unknown, "there is no host to ask"));
 
     public static Reason CannotStart { get; } =

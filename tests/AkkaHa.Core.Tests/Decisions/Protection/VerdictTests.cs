@@ -206,6 +206,16 @@ public sealed class VerdictTests
     }
 
     // Each case also checks that the plan for the guest's node says the same as the status.
+    [Fact]
+    public void A_fenced_host_without_a_start_guard_leaves_the_verdict_unknown_since_its_power_may_be_back()
+    {
+        _cluster.PowerOn(Cluster.Node(4));
+        _cluster.Run().Kill(4);
+        _cluster.Hosts = HostEvidence.None with { Readable = [Cluster.Node(4)] };
+
+        Assert.Equal(Reasons.PowerUnread, Judge(_cluster.Run()).Objection?.Reason);
+    }
+
     private static GuestVerdict Judge(Cluster cluster, int vm = 1)
     {
         var verdict = cluster.Verdicts().Single(each => each.Id == Cluster.Vm(vm));
