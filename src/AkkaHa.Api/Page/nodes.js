@@ -50,9 +50,10 @@ export function build(root) {
 }
 
 function nodes(all) {
-  const columns = ['Node', 'State', 'Reachable', 'Guests', 'Details', ''];
+  const zone = cell => all.some(([n]) => n.zone) ? [cell] : [];
+  const columns = [...zone('Zone'), 'Node', 'State', 'Reachable', 'Guests', 'Details', ''];
   return table('Nodes', columns, all.map(([n, running]) => row(columns, [
-    `${n.name}${n.crm ? ' (CRM)' : ''}`, condition(n), n.reachable ? 'yes' : 'no', running,
+    ...zone(n.zone ?? '–'), `${n.name}${n.crm ? ' (CRM)' : ''}`, condition(n), n.reachable ? 'yes' : 'no', running,
     named([n.reason, n.fence].filter(Boolean).join('; ')), maintenance(n),
   ])));
 }

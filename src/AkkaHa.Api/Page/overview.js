@@ -81,7 +81,7 @@ function unmanagedLine(names) {
 function card({ node, running, load, unmanaged }) {
   const facts = [count(running, 'guest'), unmanaged > 0 && `${unmanaged} unmanaged`, node.crm && 'CRM'];
   return h('a', { class: 'card', id: `node-${node.name}`, href: '#/nodes' },
-    h('strong', {}, node.name), condition(node),
+    h('strong', {}, node.name), node.zone && h('small', {}, `zone ${node.zone}`), condition(node),
     h('span', {}, node.condition === 'arbiter' ? 'votes only' : facts.filter(Boolean).join(', ')),
     node.reachable && load && usage(load), node.reason && h('small', {}, named(node.reason)));
 }

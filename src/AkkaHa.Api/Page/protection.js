@@ -37,7 +37,11 @@ const verdictsIn = ({ stale, health, resources }) =>
 function exposed(status) {
   const guests = status.resources.filter(r => r.protection?.problem);
   const item = r => h('li', {}, h('a', { href: `#/guest/${r.id}` }, titleOf(r.id)), `: ${named(r.protection.problem)}`);
+  const zoned = status.resources.filter(r => r.protection?.zoneProblem && !r.protection.problem);
+  const ofZone = r => h('li', {}, h('a', { href: `#/guest/${r.id}` }, titleOf(r.id)),
+    ` may not survive the loss of zone ${r.protection.zone}: ${named(r.protection.zoneProblem)}`);
   return [verdict(status), gaps(status.resources.map(r => r.protection)),
+    zoned.length > 0 && h('ul', {}, zoned.slice(0, mostGuests).map(ofZone)),
     guests.length > 0 && h('ul', {}, guests.slice(0, mostGuests).map(item)),
     guests.length > mostGuests && h('p', {}, 'Filter the overview by "unprotected" to see them all.')];
 }

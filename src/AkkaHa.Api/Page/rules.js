@@ -108,18 +108,19 @@ function ruleTable(rules) {
   const remove = async name => await sure(`Remove the rule ${name}?`, 'Remove')
     && order(`Removed rule ${name}`, 'DELETE', rulePath(name));
   return table('Rules', columns, rules.map(([name, rule]) => row(columns, [
-    name, nameList(rule.resources), rule.kind, word(rule.strict),
+    name, nameList(rule.resources), rule.zones ? 'apart by zone' : rule.kind, word(rule.strict),
     button(`remove-rule-${name}`, 'Remove', 'admin', () => remove(name), 'danger'),
   ])));
 }
 
 function ruleForm() {
   const name = h('input', { id: 'rule-name', required: true });
-  const kind = select('rule-kind', ['together', 'apart']);
+  const kind = select('rule-kind', ['together', 'apart', 'apart by zone']);
   const guests = h('input', { id: 'rule-guests', required: true, placeholder: 'web1, web2' });
   const soft = h('input', { id: 'rule-soft', type: 'checkbox' });
   async function save() {
-    const rule = { kind: kind.value, strict: !soft.checked, resources: parseList(guests.value) };
+    const scope = kind.value === 'apart by zone' ? { kind: 'apart', zones: true } : { kind: kind.value };
+    const rule = { ...scope, strict: !soft.checked, resources: parseList(guests.value) };
     if (await order(`Rule ${name.value.trim()} saved`, 'PUT', rulePath(name.value.trim()), rule)) element.reset();
   }
   const element = form('rule-form', save, h('h3', {}, 'New rule'), field('Name', name), field('Kind', kind),
