@@ -3,7 +3,10 @@
 
 Like the real ones, they only edit the files in etc/pve/ha, under the lock domain-ha. The file 'ha-calls' lists the calls.
 """
-import contextlib, json, sys, time
+import contextlib
+import json
+import sys
+import time
 from pathlib import Path
 
 LOCK_SECONDS = 5
