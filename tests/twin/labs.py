@@ -140,27 +140,6 @@ class Containers(Lab):
                               stdin=subprocess.DEVNULL, stderr=None if check else subprocess.DEVNULL).returncode
 
 
-class ProxmoxCluster(Containers):
-    """Running machines of tests/machines, in $MACHINES, that have Proxmox and AkkaHa. See docs/twin-test.md."""
-
-    platform_check = "touch /etc/pve/twin"
-
-    def up(self) -> None:
-        for node in NODES:
-            self._find(node)
-
-    def down(self) -> None:
-        """They are the caller's."""
-
-    def reboot(self, host: str) -> None:
-        init = Path(f"/proc/{self.inits[host]}/exe")
-        self.run(host, "systemctl reboot")
-        del self.inits[host]
-        # A container stays down after its reboot. A paused VM takes its whole stop timeout before that.
-        until(lambda: not init.exists(), f"{host} to shut down")
-        self.switch_on(host)
-
-
 class Namespaces(Lab):
     """This host's libvirt and a build of the source tree. The caller has a mount and network namespace of its own."""
 

@@ -1,4 +1,7 @@
-"""A managed Proxmox guest and its twin in the same cluster: what is compared, and the differences that are intended."""
+"""
+A cluster has one HA manager at a time. So each sequence runs first under Proxmox's own, which is the twin, and then on
+a new guest under AkkaHa, which must give the recorded answers.
+"""
 import difflib
 import json
 import os
@@ -6,60 +9,27 @@ import re
 import socket
 import subprocess
 import threading
-import time
 from collections import Counter
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
-from labs import HERE, NODES, ProxmoxCluster, until
+from labs import NODES, until
+from proxmox_cluster import Guest, ProxmoxCluster, add_all, await_round
 from proxmox_operations import FUNCTIONS, OPERATIONS_BY_TOOL
-from runner import TIMEOUT_SECONDS, BrokenTwin, Mismatch, check, in_parallel, table_keys
+from runner import BrokenTwin, Mismatch, Runner, Trial, check
 
-MANUAL = HERE.parent.parent / "docs" / "proxmox-work.md"
-INTENDED = {"hookscript", "restart", "host reboot"}
-# Its restart is a reboot of each host that has guests.
+# Its restart is a reboot.
 HOST = "host"
-FIRST_NUMBER = 1000
-TWIN_OFFSET, SPARE_OFFSET = 1000, 2000
+# The host that reboots and loses its power. The guests of the others must not notice.
+VICTIM = NODES[0]
+SURVIVOR = "a survivor"
+SPARE_OFFSET = 1000
+# Many exits in a row would otherwise count as failed starts.
+SETTINGS = "\tmax_restart 9\n"
 
-CREATE = {
-    "qm": """qm create $G --name $NAME --memory 32 --kvm 0 --vga none --tablet 0 --boot order=virtio0 --start 1 \\
-        --virtio0 shared:0,import-from=/mnt/vm/boot,format=qcow2 --net0 virtio,bridge=vmbr0 \\
-        --args "-boot menu=off -chardev file,id=log,path=/mnt/vm/$G.boots,append=on -device isa-serial,chardev=log" """,
-    "pct": """pct create $G shared:vztmpl/twin.tar.gz --hostname $NAME --memory 32 --ostype unmanaged --arch amd64 \\
-        --rootfs shared:0 --unprivileged 0 --start 1""",
-}
-TEMPLATE = """set -e; cd "$(mktemp -d)"; mkdir -p bin sbin etc dev proc sys tmp /mnt/vm/{snippets,template/cache}
-    cp /usr/bin/busybox bin; ln -s busybox bin/sh; ln -s busybox bin/echo; ln -s ../bin/busybox sbin/init
-    echo '::sysinit:/bin/sh -c "echo B >>/boots"' >etc/inittab; tar -czf /mnt/vm/template/cache/twin.tar.gz .
-    echo '#!/bin/sh' | install /dev/stdin /mnt/vm/snippets/own; truncate -s 1M /mnt/vm/boot"""
-
-# What differs between two guests without AkkaHa, too.
+# What differs between two guests under one manager, too.
 INCIDENTAL = re.compile(r"^(smbios1|vmgenid|meta|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
-GUARD = re.compile(r"^hookscript: local:snippets/akkaha-guard(?:\+(\w+)\+(.*))?\n", re.MULTILINE)
-# The firmware shares a VM's serial port, and prints "SeaBIOS", "Ctrl-B" and "Booting".
-BOOT = re.compile(rb"(?<![A-Za-z0-9-])B(?![A-Za-z0-9])")
-PENDING = re.compile(r"^\[(?:pve:)?pending\]\n((?:[^\[\n].*\n|\n)*)", re.MULTILINE | re.IGNORECASE)
-
-
-def with_pending_applied(config: str) -> str:
-    if not (pending := PENDING.search(config)):
-        return config
-    current, bracket, snapshots = PENDING.sub("", config).partition("\n[")
-    keys = {line.split(":")[0]: line for line in f"{current}\n{pending[1]}".splitlines()}
-    return "\n".join(keys[key] for key in sorted(keys)) + "\n" + bracket + snapshots
-
-
-@dataclass(frozen=True)
-class Observation:
-    node: str = ""
-    state: str = "off"
-    config: str = ""
-    boots: int = 0
-
-    def lines(self) -> list[str]:
-        config = filter(None, self.config.splitlines())
-        return [f"node: {self.node}", f"state: {self.state}", f"boots: {self.boots}", *config]
 
 
 class ProxmoxPlatform:
@@ -67,41 +37,32 @@ class ProxmoxPlatform:
 
     def __init__(self, lab: ProxmoxCluster, tool: str) -> None:
         self.lab, self.tool, self.table = lab, tool, OPERATIONS_BY_TOOL[tool]
-        self.created = 0
+        self.is_recording = True
+        self.batch: list[list[Any]] = []
         self.pairs: list[ProxmoxPair] = []
-        self.differences: Counter[str] = Counter()
         self.operations: Counter[str] = Counter()
         # Each of Proxmox's commands takes seconds of CPU time to load.
         self.commands = threading.Semaphore(3)
-        if (documented := table_keys(MANUAL, "Differences from plain Proxmox")) != INTENDED:
-            raise RuntimeError(f"the test and the table in {MANUAL.name} disagree on {documented ^ INTENDED}")
 
     def prepare(self) -> str:
-        for node in NODES:
-            self.lab.await_ready(node)
-        boot = subprocess.check_output(["nasm", HERE / "guest.asm", "-o", "/dev/stdout"])
-        self.lab.path(NODES[0], "/mnt/vm/boot").write_bytes(boot)
-        self.lab.run(NODES[0], TEMPLATE, check=True)
-        # An aborted run leaves its guests.
-        numbers = (int(file.stem) for file in self.lab.path(NODES[0], "/etc/pve/nodes").glob("*/*/*.conf"))
-        self.created = max((n % TWIN_OFFSET + 1 for n in numbers if n >= FIRST_NUMBER), default=0)
+        self.lab.run(NODES[0], "echo '#!/bin/sh' | install -D /dev/stdin /mnt/vm/snippets/own", check=True)
         return f"Proxmox's {self.tool}"
 
     def create(self, count: int) -> list["ProxmoxPair"]:
-        self.pairs = [ProxmoxPair(self, FIRST_NUMBER + self.created + n) for n in range(count)]
-        self.created += count
-        in_parallel(ProxmoxPair.create, self.pairs)
+        self.pairs = [ProxmoxPair(self, transcript) for transcript in self.batch[:count]]
+        add_all(self.lab, [pair.guest for pair in self.pairs], SETTINGS)
         return self.pairs
 
     def restart(self, daemon: str) -> None:
-        for node in NODES:
-            if daemon != HOST:
+        if daemon == HOST:
+            self.lab.reboot(VICTIM)
+        elif daemon != "akkaha" or not self.is_recording:
+            for node in NODES:
                 self.lab.restart(node, daemon)
                 self.lab.await_ready(node)
-            elif residents := [pair for pair in self.pairs if not pair.is_removed and pair.host() == node]:
-                self.lab.reboot(node)
-                self.lab.await_ready(node)
-                in_parallel(ProxmoxPair.follow_reboot, residents)
+        self.lab.await_ready(VICTIM)
+        for pair in self.pairs:
+            pair.pending = f"restart-{daemon}"
 
     def cut_power(self, host: str) -> None:
         self.lab.switch_off(host)
@@ -111,164 +72,162 @@ class ProxmoxPlatform:
         self.lab.await_ready(host)
 
 
-class ProxmoxPair:
-    def __init__(self, platform: ProxmoxPlatform, number: int) -> None:
-        self.platform, self.lab, self.tool = platform, platform.lab, platform.tool
-        self.managed, self.plain = number, number + TWIN_OFFSET
-        self.id = f"{'vm' if self.tool == 'qm' else 'ct'}:{number}"
-        self.step = 0
-        self.is_wanted = True
-        self.is_removed = False
-        self.twin = Observation(NODES[0])
+class ProxmoxRunner(Runner):
+    def __init__(self, platform: ProxmoxPlatform, recording: Path | None) -> None:
+        super().__init__(platform)
+        self.proxmox, self.recording = platform, recording
+        self.transcripts = json.loads(recording.read_text()) if recording and recording.exists() else {}
 
-    def create(self) -> None:
-        for guest in (self.plain, self.managed):
-            self._run(guest, f"NAME=guest{self.managed}; {CREATE[self.tool]}", check=True)
-        # Many exits in a row would otherwise count as failed starts.
-        add = "akkaha add $ID --max-restart 20 --failback off"
-        until(lambda: self._run(self.managed, add).returncode == 0, f"'akkaha add {self.id}'")
-        self._settle_twin(boots=1)
+    def _run_batch(self, trials: Sequence[Trial]) -> None:
+        if twins := [Trial(trial.title, trial.plan) for trial in trials if self._key(trial) not in self.transcripts]:
+            print("under Proxmox's own HA:", flush=True)
+            self.proxmox.lab.switch_back()
+            self._run_under(twins, is_recording=True)
+            if self.recording:
+                self.recording.write_text(json.dumps(self.transcripts, indent=1))
+        print("under AkkaHa:", flush=True)
+        self.proxmox.lab.switch_over(has_bmcs=True)
+        self._run_under(trials, is_recording=False)
+
+    def _run_under(self, trials: Sequence[Trial], is_recording: bool) -> None:
+        self.proxmox.is_recording = is_recording
+        self.proxmox.batch = [self.transcripts.setdefault(self._key(trial), []) for trial in trials]
+        super()._run_batch(trials)
+
+    def _key(self, trial: Trial) -> str:
+        return f"{self.proxmox.tool}, {trial.title}: {','.join(step or '?' for step in trial.plan)}"
+
+
+class ProxmoxPair:
+    """A guest, and the transcript of its twin: each step with its exit codes, and what was observed after it."""
+
+    def __init__(self, platform: ProxmoxPlatform, transcript: list[Any]) -> None:
+        self.platform, self.lab, self.transcript = platform, platform.lab, transcript
+        self.guest, self.table = Guest(platform.lab, platform.tool), platform.table
+        self.step = 0
+        # A step that the whole batch has taken.
+        self.pending = "add"
+        self.is_removed = False
+        self.twin: dict[str, Any] = {}
 
     def choices(self) -> dict[str, int]:
-        twin = self.twin
+        state, config = self.twin["state"], self.twin["config"]
         holds = {
-            twin.state: True, "active": twin.state != "off", "snapshot": "\n[step" in twin.config,
-            "locked": "lock: " in twin.config,
-            "backup": any(self._shared(f"backups-{self.plain}").glob("*.tar")),
+            state: True, "active": state != "off", "snapshot": "\n[step" in config, "locked": "lock: " in config,
+            "backup": self.twin["backups"] > 0, self.twin["requested"]: True,
         }
-        return {name: operation.weight for name, operation in self.platform.table.items()
+        return {name: operation.weight for name, operation in self.table.items()
                 if all(holds.get(need.lstrip("!"), False) != need.startswith("!") for need in operation.needs.split())}
 
     def apply(self, name: str) -> None:
         # A shortened sequence may have lost what a step needs.
         if name not in self.choices():
             return
+        operation = self.table[name]
+        self.platform.operations[name] += not self.platform.is_recording
+        self.follow(name, *self._exit_codes(self.platform.is_recording and operation.twin or operation.script))
+
+    def follow(self, name: str, codes: list[int], output: str = "") -> None:
+        """Takes the twin one step further."""
+        if self.platform.is_recording:
+            self._settle(boots=self.twin.get("boots", 0) + (name in ("crash", "reboot-inside")))
+            self.transcript.append({"step": name, "codes": codes, "output": output, "then": self._observe()})
+            if os.environ.get("TWIN_VERBOSE") and any(codes):
+                print(f"{name} fails on the twin: {output}", flush=True)
+        if self.step == len(self.transcript):
+            raise BrokenTwin(f"it did not get through {name}")
+        recorded = self.transcript[self.step]
         self.step += 1
-        self.platform.operations[name] += 1
-        operation = self.platform.table[name]
-        expected, twin_output = self._exit_codes(self.plain, operation.twin or operation.script)
-        actual, output = self._exit_codes(self.managed, operation.script)
-        if operation.twin and any(expected):
-            raise BrokenTwin(twin_output)
-        if actual != expected:
-            raise Mismatch(f"exit codes: twin {expected}, managed {actual}\ntwin: {twin_output}\nmanaged: {output}")
-        if os.environ.get("TWIN_VERBOSE") and any(expected):
-            print(f"{name} fails on the twin too: {twin_output}", flush=True)
-        if operation.wanted is not None and not any(expected):
-            self.is_wanted = operation.wanted
-        if operation.difference:
-            self.platform.differences[operation.difference] += 1
-            until(lambda: self._run(self.plain, f"{self.tool} start $G").returncode == 0, "the twin's restart")
-        self._settle_twin(boots=self.twin.boots + 1 if name == "reboot-inside" else 0)
+        self.twin = recorded["then"]
+        if (name, codes) != (recorded["step"], recorded["codes"]):
+            raise Mismatch(f"twin: {recorded['step']} exits with {recorded['codes']}: {recorded['output']}\n"
+                           f"managed: {name} exits with {codes}: {output}")
 
     def difference(self) -> str:
-        resource = self.lab.api(f"/v1/resources/{self.id}")
-        if resource is None:
-            return "AkkaHa does not answer, or does not know the guest"
-        managed = self._observe(self.managed)
-        if self.twin.node in self.lab.inits:
-            self.twin = self._observe(self.plain)
-        else:
-            managed = replace(managed, node=self.twin.node if managed.node in self.lab.inits else "not moved")
-        diff = list(difflib.unified_diff(self.twin.lines(), managed.lines(), n=0, lineterm=""))[2:]
+        if self.pending:
+            name, self.pending = self.pending, ""
+            self.follow(name, [])
+        if self.platform.is_recording:
+            return ""
+        observed = self._observe()
+        diff = list(difflib.unified_diff(self._lines(self.twin), self._lines(observed), n=0, lineterm=""))[2:]
         sides = {"-": "twin   ", "+": "managed"}
         lines = [f"{sides[line[0]]} {line[1:]}" for line in diff if line[0] in sides]
-        wanted = "started" if self.is_wanted else "stopped"
-        if (resource["requested"], resource["actual"]) != (wanted, wanted):
-            lines.append(f"it should be {wanted}")
-        if self.twin.node in self.lab.inits and (resource["node"] or resource["lastNode"]) != managed.node:
-            lines.append(f"it should be listed on {managed.node}")
-        name = resource["guest"]["name"]
-        if f"name: {name}\n" not in managed.config.split("\n[")[0] + "\n":
-            lines.append(f"it should not be called {name}")
-        summary = f"AkkaHa: {resource['requested']}, {resource['actual']} on {resource['node']}: {resource['reason']}"
-        return "\n".join([*lines, summary]) if lines else ""
+        if not self.guest.is_settled():
+            lines.append(f"it has not settled: {self.guest.view()}")
+        if not lines:
+            return ""
+        resource = self.lab.api(f"/v1/resources/{self.guest.id}") or {}
+        summary = [resource.get(key) for key in ("requested", "actual", "node", "reason")]
+        return "\n".join([*lines, f"AkkaHa: {summary}"])
 
     def host(self) -> str:
-        return self.twin.node
-
-    def follow_reboot(self) -> None:
-        if self.is_wanted:
-            self.platform.differences["host reboot"] += 1
-            start = f"{self.tool} unlock $G; {self.tool} start $G"
-            until(lambda: self._run(self.plain, start).returncode == 0, "the twin's start")
-            self._settle_twin(boots=self.twin.boots + 1)
+        return VICTIM
 
     def follow_power_cut(self) -> None:
-        # The twin has died too, and nothing starts it. The managed guest comes back as the twin would have.
-        self._request("started")
-        self.is_wanted = True
-        config = with_pending_applied(re.sub(r"(?m)^lock: .*\n", "", self.twin.config))
-        self.twin = replace(self.twin, state="running", boots=self.twin.boots + 1, config=config)
+        self.follow("power-cut", [])
         check(self)
 
     def remove(self) -> None:
-        if self.is_removed:
-            return
-        self.is_removed = True
-        self._request("ignored")
-        until(lambda: self.lab.api(f"/v1/resources/{self.id}", method="DELETE"), f"the removal of {self.id}")
-        for guest in (self.managed, self.plain):
-            kill = "kill -9 $(cat /run/qemu-server/$G.pid)" if self.tool == "qm" else "lxc-stop --kill --name $G"
-            node = self._observe(guest).node
-            self.lab.run(node if node in self.lab.inits else self.lab.any_node(), f"""G={guest}; {kill}
-                umount -R /var/lib/lxc/$G/rootfs
-                rm -rf /etc/pve/nodes/*/*/$G.conf /mnt/vm/{{,second/}}images/$G /mnt/vm/{{$G.boots,backups-$G}}""")
+        if not self.is_removed:
+            self.is_removed = True
+            self.guest.remove()
 
-    def _request(self, state: str) -> None:
-        route = f"/v1/resources/{self.id}/state"
-        until(lambda: self.lab.api(route, method="PUT", body={"requested": state}), f"{self.id} to be set {state}")
+    def _settle(self, boots: int) -> None:
+        def is_settled() -> bool:
+            view = self.guest.view()
+            # The stock HA leaves a disabled guest on its dead node.
+            if view.node not in self.lab.inits:
+                return view.requested == "disabled"
+            return self.guest.is_settled() and view.boots >= boots
 
-    def _settle_twin(self, boots: int) -> None:
-        end = time.monotonic() + TIMEOUT_SECONDS
-        while (twin := self._observe(self.plain)).boots < boots or (self.is_wanted and twin.state == "off"):
-            if time.monotonic() > end:
-                raise BrokenTwin(f"it is {twin.state} after {twin.boots} boots")
-            time.sleep(0.5)
-        self.twin = twin
-
-    def _shared(self, path: str) -> Path:
-        return self.lab.path(self.lab.any_node(), f"/mnt/vm/{path}")
-
-    def _observe(self, guest: int) -> Observation:
         try:
-            file = next(self.lab.path(self.lab.any_node(), "/etc/pve/nodes").glob(f"*/*/{guest}.conf"))
-            node, config = file.parts[-3], file.read_text()
-        except (OSError, StopIteration):
-            return Observation()
-        if GUARD.search(config):
-            self.platform.differences["hookscript"] += 1
-        config = GUARD.sub(lambda guard: f"hookscript: {guard[1]}:snippets/{guard[2]}\n" if guard[1] else "", config)
-        config = re.sub(rf"(?<![0-9a-z]){guest}(?!\d)", "ID", INCIDENTAL.sub("", config))
-        log = self._shared(f"{guest}.boots" if self.tool == "qm" else f"images/{guest}")
-        logs = [log] if self.tool == "qm" else log.glob("*/boots")
-        boots = sum(len(BOOT.findall(each.read_bytes())) for each in logs if each.exists())
-        return Observation(node, self._state(guest, node) if node in self.lab.inits else "off", config, boots)
+            # One round takes up the request. During the second, a guest that was only launched boots.
+            for _ in range(2):
+                await_round(self.lab)
+                until(is_settled, self.guest.id)
+        except TimeoutError:
+            raise BrokenTwin(f"it does not settle: {self.guest.view()}") from None
 
-    def _state(self, guest: int, node: str) -> str:
-        if self.tool == "pct":
-            return "running" if self.lab.run(node, f"lxc-info --name {guest} --state | grep RUNNING").stdout else "off"
+    def _observe(self) -> dict[str, Any]:
+        view, number = self.guest.view(), self.guest.number
+        # Each manager chooses its own target for a failover.
+        has_left = VICTIM not in self.lab.inits and view.node != VICTIM and self.twin["node"] in (VICTIM, SURVIVOR)
+        return {
+            "node": SURVIVOR if has_left else view.node, "requested": view.requested, "published": view.published,
+            "state": self._state(view.runs_on), "boots": view.boots,
+            "backups": len([*self.lab.shared(f"backups-{number}").glob("*.tar")]),
+            "config": re.sub(rf"(?<!\d){number}(?!\d)", "ID", INCIDENTAL.sub("", self.guest.config()[1])),
+        }
+
+    @staticmethod
+    def _lines(observation: dict[str, Any]) -> list[str]:
+        return [line for key, value in observation.items() for line in f"{key}: {value}".splitlines() if line]
+
+    def _state(self, node: str) -> str:
+        if node not in self.lab.inits:
+            return f"running on {node}" if node else "off"
+        if self.guest.tool == "pct":
+            return "running"
         try:
             with socket.socket(socket.AF_UNIX) as monitor:
                 monitor.settimeout(30)
-                monitor.connect(str(self.lab.path(node, f"/run/qemu-server/{guest}.qmp")))
+                monitor.connect(str(self.lab.path(node, f"/run/qemu-server/{self.guest.number}.qmp")))
                 monitor.sendall(b'{"execute": "qmp_capabilities"}{"execute": "query-status"}')
                 answers = (json.loads(line).get("return", {}) for line in monitor.makefile())
                 return next((str(answer["status"]) for answer in answers if "status" in answer), "off")
         except OSError:
             return "off"
 
-    def _exit_codes(self, guest: int, script: str) -> tuple[list[int], str]:
+    def _exit_codes(self, script: str) -> tuple[list[int], str]:
         lines = [line.strip() for line in script.splitlines() if line.strip()]
+        node, number = self.twin["node"], self.guest.number
+        target = NODES[1] if node == NODES[0] else NODES[0]
+        variables = f"G={number} SPARE={number + SPARE_OFFSET} N={self.step} ID={self.guest.id} TARGET={target}"
+        commands = (f"{{ {line}; }} >&2; echo $?" for line in lines)
         try:
-            result = self._run(guest, "\n".join(f"{{ {line}; }} >&2; echo $?" for line in lines))
+            with self.platform.commands:
+                result = self.lab.run(node, "\n".join([variables, FUNCTIONS, *commands]))
         except subprocess.TimeoutExpired:
-            raise (BrokenTwin if guest == self.plain else Mismatch)(f"it hangs in {lines}") from None
+            raise (BrokenTwin if self.platform.is_recording else Mismatch)(f"it hangs in {lines}") from None
         return [int(code) for code in result.stdout.split()], result.stderr.strip()[-900:]
-
-    def _run(self, guest: int, script: str, check: bool = False) -> subprocess.CompletedProcess[str]:
-        # Two hosts suffice for moves, and each host with guests needs a power cut of its own.
-        target = NODES[1] if self.twin.node == NODES[0] else NODES[0]
-        variables = f"G={guest} SPARE={guest + SPARE_OFFSET} N={self.step} ID={self.id} TARGET={target}"
-        with self.platform.commands:
-            return self.lab.run(self.twin.node, f"{variables}\n{FUNCTIONS}\n{script}", check)
