@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from labs import HERE, NODES, PLAIN, Containers, until
+from runner import in_parallel
 
 FIRST_NUMBER = 1000
 # The firmware shares a VM's serial port, and prints "SeaBIOS", "Ctrl-B" and "Booting".
@@ -27,6 +28,8 @@ CREATE = {
         printf '%s\n' "arch: amd64" "hostname: guest$G" "memory: 32" "ostype: unmanaged" \
             "rootfs: shared:$G/subvol-$G-disk-0.subvol,size=0T" >/etc/pve/lxc/$G.conf""",
 }
+INSTALL = """echo secret | install -m 600 /dev/stdin /root/bmc
+    apt-get install -qq --no-install-recommends /mnt/vm/akkaha.deb"""
 BMC_OPTIONS = "--bmc pve1=10.78.0.11,pve2=10.78.0.12,pve3=10.78.0.13 --bmc-user fence --bmc-password-file /root/bmc"
 
 
@@ -90,7 +93,7 @@ class ProxmoxCluster(Containers):
         return self.path(self.any_node(), "/etc/akkaha/node.conf").exists()
 
     def is_stock(self) -> bool:
-        return not self.path(NODES[0], "/etc/systemd/system/pve-ha-lrm.service").is_symlink()
+        return not self.read("/etc/pve/priv/lock/ha_manager_lock/akkaha")
 
     def switch_over(self, has_bmcs: bool = False) -> None:
         if not self.has_akkaha():
@@ -106,10 +109,13 @@ class ProxmoxCluster(Containers):
         if not self.package:
             raise RuntimeError("AkkaHa is not set up on the machines: give --package")
         shutil.copy(self.package, self.shared("akkaha.deb"))
+        in_parallel(lambda node: self.run(node, INSTALL, check=True), NODES)
+        # If Proxmox's HA has guests, AkkaHa relies on the same watchdog without being told to.
+        has_guests = self.read("/etc/pve/ha/resources.cfg").strip()
+        fencing = BMC_OPTIONS if has_bmcs else "" if has_guests else "--softdog --virtual-host"
         for node in NODES:
-            options = (BMC_OPTIONS if has_bmcs else "--softdog") if node == NODES[0] else f"--join {NODES[0]}"
-            self.run(node, f"""set -e; apt-get install -qq --no-install-recommends /mnt/vm/akkaha.deb
-                echo secret | install -m 600 /dev/stdin /root/bmc; akkaha setup {options} --start""", check=True)
+            options = fencing if node == NODES[0] else f"--join {NODES[0]}"
+            self.run(node, f"akkaha setup {options} --start", check=True)
         for node in NODES:
             self.await_ready(node)
 
