@@ -38,34 +38,32 @@ class Commands:
         # From the end of each command until the manager began a task for the guest, or published a change of it.
         self.delays: dict[str, float] = {}
 
-    def lifecycle(self, tool: str) -> None:
-        guest = Guest(self.lab, tool)
-        # A container restarts to move.
-        live, move = ("--online", 0) if tool == "qm" else ("--restart", 1)
-        steps: list[tuple[str, Callable[[str, int], View], str, int]] = [
+    def states(self, tool: str) -> None:
+        self._walk(tool, [
             ("ha-manager add $ID", running, PVE1, 1),
             (f"{tool} shutdown $G", stopped, PVE1, 0),
             (f"{tool} start $G", running, PVE1, 1),
             (f"{tool} reboot $G", running, PVE1, 1),
-            (f"{tool} migrate $G {PVE2} {live}", running, PVE2, move),
-            (f"ha-manager migrate $ID {PVE3}", running, PVE3, move),
+            (f"{tool} stop $G", stopped, PVE1, 0),
+            (f"{tool} migrate $G {PVE2}", stopped, PVE2, 0),
+            ("ha-manager set $ID --state started", running, PVE2, 1),
+            ("ha-manager set $ID --state disabled", partial(stopped, requested="disabled"), PVE2, 0),
+            ("ha-manager set $ID --state started --max_restart 3", running, PVE2, 1),
+            ("ha-manager set $ID --state ignored", partial(running, requested="ignored"), PVE2, 0),
+            (f"{tool} stop $G", partial(stopped, requested="ignored"), PVE2, 0),
+            ("ha-manager set $ID --state started --comment back", running, PVE2, 1),
+            ("ha-manager remove $ID", partial(running, requested=""), PVE2, 0),
+        ])
+
+    def moves(self, tool: str) -> None:
+        # A container restarts to move.
+        option, boots = ("--online", 0) if tool == "qm" else ("--restart", 1)
+        self._walk(tool, [
+            ("ha-manager add $ID", running, PVE1, 1),
+            (f"{tool} migrate $G {PVE2} {option}", running, PVE2, boots),
+            (f"ha-manager migrate $ID {PVE3}", running, PVE3, boots),
             (f"ha-manager relocate $ID {PVE2}", running, PVE2, 1),
-            (f"{tool} stop $G", stopped, PVE2, 0),
-            (f"{tool} migrate $G {PVE1}", stopped, PVE1, 0),
-            ("ha-manager set $ID --state started", running, PVE1, 1),
-            ("ha-manager set $ID --state disabled", partial(stopped, requested="disabled"), PVE1, 0),
-            ("ha-manager set $ID --state started --max_restart 3", running, PVE1, 1),
-            ("ha-manager set $ID --state ignored", partial(running, requested="ignored"), PVE1, 0),
-            (f"{tool} stop $G", partial(stopped, requested="ignored"), PVE1, 0),
-            ("ha-manager set $ID --state started --comment back", running, PVE1, 1),
-            ("ha-manager remove $ID", partial(running, requested=""), PVE1, 0),
-        ]
-        boots = 0
-        for command, view, node, new_boots in steps:
-            boots += new_boots
-            self._order(guest, command)
-            expect_view(f"{guest.id} after step '{command}'", guest, view(node, boots))
-        guest.remove()
+        ])
 
     def maintenance(self) -> None:
         guest = Guest(self.lab, "qm", PVE3)
@@ -100,6 +98,15 @@ class Commands:
         for each in guests:
             expect_view("after all rules", each, replace(each.view(), boots=1))
             each.remove()
+
+    def _walk(self, tool: str, steps: list[tuple[str, Callable[[str, int], View], str, int]]) -> None:
+        """A step is a command, the state and the node that must follow, and how often the guest boots for it."""
+        guest, boots = Guest(self.lab, tool), 0
+        for command, view, node, new_boots in steps:
+            boots += new_boots
+            self._order(guest, command)
+            expect_view(f"{guest.id} after '{command}'", guest, view(node, boots))
+        guest.remove()
 
     def _status_shows(self, *patterns: str) -> None:
         def missing() -> object:
