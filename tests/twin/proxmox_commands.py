@@ -2,7 +2,6 @@
 import re
 import time
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
 
 from labs import NODES
@@ -77,26 +76,29 @@ class Commands:
         expect_view("after the maintenance", guest, running(PVE3, 1))
         guest.remove()
 
-    def rules(self) -> None:
+    def node_rules(self) -> None:
+        guest = Guest(self.lab, "qm")
+        add_all(self.lab, [guest])
+        self._order(guest, f"ha-manager rules add node-affinity home --resources $ID --nodes {PVE2} --strict 1")
+        expect_view("with a strict rule", guest, running(PVE2, 1))
+        self._order(guest, f"ha-manager rules set node-affinity home --nodes {PVE1}:2,{PVE2}:1")
+        expect_view("with a preferred node", guest, running(PVE1, 1))
+        self.lab.run(PVE1, "ha-manager rules remove home", check=True)
+        guest.remove()
+
+    def guest_rules(self) -> None:
         guest, other = guests = [Guest(self.lab, "qm"), Guest(self.lab, "qm")]
         add_all(self.lab, guests)
-        both = f"--resources {guest.id},{other.id}"
-        self._order(guest, f"ha-manager rules add node-affinity home --resources $ID --nodes {PVE3} --strict 1")
-        expect_view("with a strict rule", guest, running(PVE3, 1))
-        self._order(guest, f"ha-manager rules set node-affinity home --nodes {PVE2}:2,{PVE3}:1")
-        expect_view("with a preferred node", guest, running(PVE2, 1))
-        self.lab.run(PVE1, "ha-manager rules remove home", check=True)
-        for affinity, nodes in (("positive", 1), ("negative", 2)):
-            self.lab.run(PVE1, f"ha-manager rules add resource-affinity pair {both} --affinity {affinity}", check=True)
-            expect(f"the nodes of a {affinity} pair", (nodes, True),
-                   lambda: (len({each.view().node for each in guests}), all(each.is_settled() for each in guests)))
-            if affinity == "positive":
-                self._order(guest, f"ha-manager migrate $ID {PVE3}")
-                for each in guests:
-                    expect_view("after one of a pair was migrated", each, running(PVE3, 1))
-            self.lab.run(PVE1, "ha-manager rules remove pair", check=True)
+        add = f"ha-manager rules add resource-affinity pair --resources {guest.id},{other.id} --affinity"
+        self.lab.run(PVE1, f"{add} positive", check=True)
+        self._order(guest, f"ha-manager migrate $ID {PVE2}")
         for each in guests:
-            expect_view("after all rules", each, replace(each.view(), boots=1))
+            expect_view("after one of a pair was migrated", each, running(PVE2, 1))
+        self.lab.run(PVE1, f"ha-manager rules remove pair && {add} negative", check=True)
+        expect("the nodes and boots of guests that are kept apart", (2, [1, 1]), lambda: (
+            len({each.view().node for each in guests if each.is_settled()}), [each.boots() for each in guests]))
+        self.lab.run(PVE1, "ha-manager rules remove pair", check=True)
+        for each in guests:
             each.remove()
 
     def _walk(self, tool: str, steps: list[tuple[str, Callable[[str, int], View], str, int]]) -> None:
