@@ -24,7 +24,9 @@ internal sealed class GuestFollower(
         // A guest that gets the id of a destroyed one inherits nothing.
         retired = retired.RemoveAll(guest =>
             (proposals.Seen.Clock - guest.At).Duration() >= Retention || !config.Exists(guest.Definition.Id));
-        foreach (var guest in State.Resources.Values.Where(IsCovered).Where(g => !config.Guests.ContainsKey(g.Id)))
+        // A guest that was listed again after a removal in mid-migration would be adopted on the node that it has left.
+        var unlisted = State.Resources.Values.Where(IsCovered).Where(guest => !config.Guests.ContainsKey(guest.Id));
+        foreach (var guest in unlisted.Where(guest => guest.Migration is null))
             retired = Remove(guest) is { } gone ? retired.Add(gone) : retired;
         foreach (var listed in config.Guests.Values)
         {

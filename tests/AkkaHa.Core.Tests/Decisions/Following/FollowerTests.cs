@@ -9,6 +9,24 @@ namespace AkkaHa.Core.Tests.Decisions.Following;
 public sealed class FollowerTests : FollowedCluster
 {
     [Fact]
+    public void A_guest_that_is_unlisted_during_a_live_migration_is_removed_after_it()
+    {
+        List(100);
+        Follow();
+        Cluster.Give(new MoveResource(Cluster.Vm(100), Cluster.Node(2), MoveKind.Migrate, "a test"));
+        Cluster.Run(maxRounds: 1, mustEnd: false);
+        Assert.NotNull(Cluster[100].Migration);
+
+        Unlist(100);
+        Assert.DoesNotContain(Plan().Batches.SelectMany(batch => batch), command => command is RemoveResource);
+
+        Cluster.Run();
+        Assert.Equal("pve2", Cluster.Where(100));
+        Follow();
+        Assert.False(IsManaged(100));
+    }
+
+    [Fact]
     public void A_guest_follows_its_entry_from_being_listed_to_being_removed()
     {
         List(new ListedGuest(Cluster.Vm(100), ListedState.Started) { MaxRestart = 4, IsExemptFromBalancing = true });

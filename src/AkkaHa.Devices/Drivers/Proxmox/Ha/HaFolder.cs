@@ -11,6 +11,8 @@ internal sealed class HaFolder(ProxmoxHost host)
 {
     private const uint LockMode = 0b111_000_000;
 
+    private static readonly TimeSpan RenameTimeout = TimeSpan.FromSeconds(1);
+
     private readonly HaLocks _locks = new(host);
 
     private string Lock => host.Etc + "/priv/lock/domain-ha";
@@ -105,20 +107,39 @@ internal sealed class HaFolder(ProxmoxHost host)
     private bool Mentions(string module, string word) =>
         ProxmoxHost.Lines($"{Modules}/{module}").Any(line => line.Contains(word, StringComparison.Ordinal));
 
-    // Latin-1 keeps every byte of a comment as it is. Any error but a missing file must not read as an empty one.
+    // Any error but a missing file must not read as an empty one.
     private string Text(string name)
     {
         var path = $"{host.Etc}/{name}";
+        string? text = null;
+        return SpinWait.SpinUntil(() => (text = TryRead(path)) is not null || !IsBeingReplaced(path), RenameTimeout)
+            ? text ?? ""
+            : throw new IOException($"{path} is being replaced");
+    }
+
+    // Latin-1 keeps every byte of a comment as it is.
+    private static string? TryRead(string path)
+    {
         try
         {
             // Most clusters lack one of the files, and an exception at each poll would cost more than the poll.
             var isMissing = LibC.Access(path, 0) != 0 && Marshal.GetLastPInvokeError() == LibC.ENoEnt;
-            return isMissing ? "" : File.ReadAllText(path, Encoding.Latin1);
+            return isMissing ? null : File.ReadAllText(path, Encoding.Latin1);
         }
         catch (FileNotFoundException)
         {
-            return "";
+            return null;
         }
+    }
+
+    // A rename over a file that someone has open is not atomic: libfuse first hides the old file. A listing is atomic,
+    // and has either the new file or its temporary name.
+    private static bool IsBeingReplaced(string path)
+    {
+        var directory = new FileInfo(path).Directory!;
+        var names = directory.Exists ? Directory.GetFileSystemEntries(directory.FullName) : [];
+        bool Has(string prefix) => names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
+        return names.Contains(path) || (Has($"{path}.tmp.") && Has($"{directory.FullName}/.fuse_hidden"));
     }
 
     private void WriteIfChanged(string name, string before, string after)

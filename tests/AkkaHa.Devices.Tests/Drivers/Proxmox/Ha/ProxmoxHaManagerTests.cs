@@ -41,6 +41,19 @@ public sealed class ProxmoxHaManagerTests : StandInCluster
         await Assert.ThrowsAnyAsync<IOException>(manager.ReadAsync);
     }
 
+    [Fact]
+    public async Task A_file_that_FUSE_has_hidden_for_a_rename_is_no_removal_of_all_guests()
+    {
+        var manager = Manager();
+        _folder.Write("ha/.fuse_hidden0000001200000001", "vm: 100\n");
+        _folder.Write("ha/resources.cfg.tmp.4711", "vm: 100\n");
+
+        await Assert.ThrowsAnyAsync<IOException>(manager.ReadAsync);
+
+        File.Move(_folder["ha/resources.cfg.tmp.4711"], _folder["ha/resources.cfg"]);
+        Assert.Contains(_vm, (await manager.ReadAsync())!.Guests.Keys);
+    }
+
     private ProxmoxHaManager Manager()
     {
         new HaLocks(_a.Host).PinManager();
