@@ -10,8 +10,8 @@ public sealed class RoleTests
     private static readonly string[] OperatorChanges =
     [
         "announceLeave", "cancelLeave", "clearResource", "migrateResource", "muteProblem", "planShutdown",
-        "rebalance", "releaseNode", "relocateResource", "setMaintenance", "setResourceState", "stopDrill",
-        "stopRolling", "testFencing", "thawResource",
+        "rebalance", "releaseNode", "relocateResource", "restartResource", "setMaintenance", "setResourceState",
+        "stopDrill", "stopRolling", "testFencing", "thawResource",
     ];
 
     private static readonly string[] AdminQueries = ["getScreenshot", "listTokens", "listCertificates"];

@@ -25,7 +25,7 @@ public sealed class UnknownKeyTests
     [InlineData(
         "nodes.pve1.colour = red",
         "akkaha.nodes.pve1.colour is not a setting; expected address, after-fence, role, "
-        + "second-address, votes there.")]
+        + "second-address, votes, zone there.")]
     [InlineData("nodes.pve1.vote = 1", "did you mean akkaha.nodes.pve1.votes?")]
     [InlineData("storage.vm { type = dir, path = /a, mountpoint = /a }", "did you mean akkaha.storage.vm.mount-point?")]
     [InlineData("fencing.devices.a { type = exec, command = [a], prove-off = on }", "did you mean akkaha.fencing.devices.a.proves-off?")]
