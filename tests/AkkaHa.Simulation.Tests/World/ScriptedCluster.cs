@@ -73,5 +73,6 @@ internal sealed class ScriptedCluster
         Assert.True(World.RunFor(TimeSpan.FromSeconds(seconds)), $"{World.Oracles.Violation}");
 
     public void Await(Func<bool> condition, double seconds) => Assert.True(
-        World.RunUntil(condition, TimeSpan.FromSeconds(seconds)), string.Join('\n', World.Trace.Tail.TakeLast(30)));
+        World.RunUntil(condition, TimeSpan.FromSeconds(seconds)),
+        $"{World.Oracles.Violation}\n{string.Join('\n', World.Trace.Tail.TakeLast(30))}");
 }

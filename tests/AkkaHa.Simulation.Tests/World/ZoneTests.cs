@@ -59,6 +59,7 @@ public sealed class ZoneTests
         var drill = cluster.State.Drills[0];
         Assert.True(drill.HasPassed, $"{drill.Interrupted} {string.Join("; ", drill.Issues)}");
         Assert.Equal(drill.Hosts, cluster.Log.OfType<LoseNode>().Select(loss => loss.Boot.Node).Order());
+        Assert.Equal([drill.Index, drill.Index], cluster.State.Outages.Select(outage => outage.Drill));
         Assert.Equal(4, drill.Guests.Count(guest => guest.To is { } to && !drill.Hits(to)));
         Assert.All(cluster.State.Nodes.Values, node => Assert.True(node is { IsOnline: true, Losses.IsEmpty: true }));
     }

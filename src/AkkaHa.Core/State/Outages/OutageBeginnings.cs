@@ -14,8 +14,8 @@ internal static class OutageBeginnings
         {
             if (before.Nodes[name] is not { Condition: NodeCondition.Online, Admitted: { } boot })
                 return null;
-            var drill = after.OpenDrill is { TakesNodeDown: true, StruckSession: { } struck } open
-                && struck.Boot == boot ? open : null;
+            var drill = after.OpenDrill is { TakesNodeDown: true } open
+                && open.PerHost().Any(host => host.StruckSession?.Boot == boot) ? open : null;
             var began = drill?.StruckAt ?? since;
             return new(entry.Index, cause, name, began < now ? began.Value : now)
             {
@@ -52,7 +52,7 @@ internal static class OutageBeginnings
             AdmitBoot c when IsUnexpectedReboot(before, c) => OfNode(
                 OutageCause.Rebooted, c.Report.Session.Node, "it rebooted unexpectedly (power, kernel or watchdog)"),
             SwitchPower { On: false } c => OfNode(OutageCause.PoweredOff, c.Node, c.Why),
-            StepDrill when before.OpenDrill is { Node: var node }
+            StepDrill when before.OpenDrill is { Zone.IsEmpty: true, Node: var node }
                 && after.Nodes[node].Condition == NodeCondition.Lost =>
                 OfNode(OutageCause.PoweredOff, node, "a drill has switched it off"),
             ReleaseGuest { Cause: ReleaseCause.Died, IsMovedByHand: false } c
