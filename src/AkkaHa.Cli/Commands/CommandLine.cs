@@ -60,7 +60,7 @@ internal static class CommandLine
             + "It also accepts Proxmox's ha-manager and pvecm commands.\n"
             + "Every node serves a web page: https://NODE:4480/")
         {
-            SetupCommand.Create(NodeCommand.Check),
+            SetupCommand.Create(config => NodeCommand.Check(config, isOfSetup: true)),
             NodeCommand.Create(runNode),
             DoctorCommand.Create(),
             ConfigCommand.Create(),

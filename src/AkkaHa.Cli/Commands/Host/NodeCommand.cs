@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using AkkaHa.Cli.Commands.Cluster;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Checks;
@@ -36,7 +37,7 @@ internal static class NodeCommand
         };
     }
 
-    public static async Task<int> Check(FileInfo config)
+    public static async Task<int> Check(FileInfo config, bool isOfSetup = false)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
         // Reading the journal needs an actor system, and so the .NET program. It runs as a child, because 'setup'
@@ -47,6 +48,9 @@ internal static class NodeCommand
         var tools = new ToolRunner(time);
         var check = new NodeCheck(settings, new DeviceFactory(time, tools), tools, time);
         var problems = await check.ProblemsAsync().ConfigureAwait(false);
+        // The switch that ends the setup brings the watchdog, and 'doctor' reports any gap that is left after it.
+        if (isOfSetup && settings.DefaultDriver.Setup is IClusterPlatform { HasOwnHaGuests: true })
+            problems = [.. problems.Except([check.Fencing() ?? ""])];
         foreach (var problem in settings.Warnings.Concat(problems).Union(check.CertificateWarnings()))
             await Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
         if (problems.Count > 0)
