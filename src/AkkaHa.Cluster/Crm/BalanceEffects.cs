@@ -9,7 +9,7 @@ namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Collects the nodes' load, and proposes the migrations of a rebalance.</summary>
 internal sealed class BalanceEffects(
-    CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts, bool measuresLoad, FollowEffects? platform)
+    CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts, bool measuresLoad)
 {
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
 
@@ -26,8 +26,7 @@ internal sealed class BalanceEffects(
         var isSampleDue = measuresLoad && crm.Now >= _sampleAt;
         if ((!isSampleDue && _rebalancing.Running is null) || !observer.MayDecide)
             return;
-        var own = crm.Settings.Placement;
-        var (observed, settings) = (observer.Current(), platform?.Scheduling.Over(own) ?? own);
+        var (observed, settings) = (observer.Current(), crm.Settings.Placement);
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;

@@ -70,8 +70,9 @@ internal sealed class CrmActor : TimedActor
         NodeStorages storages, CrmDevices devices, StatusReport status,
         IActorRef replica, IActorRef membership, IActorRef events)
     {
-        var crm = new CrmContext(node, settings, Context, events);
-        (_node, _settings, _status, _membership) = (node, settings, status, membership);
+        (_node, _status, _membership) = (node, status, membership);
+        _settings = () => _follow?.Over(settings()) ?? settings();
+        var crm = new CrmContext(node, _settings, Context, events);
         _log = new CrmLog(crm, log, replica)
         {
             OnElected = OnElected,
@@ -98,7 +99,7 @@ internal sealed class CrmActor : TimedActor
         _autoProtect = new AutoProtectEffects(crm, _log, _observer);
         _forecasts = new Forecasts(crm, _log);
         _follow = devices.PlatformHa is { } ha ? new FollowEffects(crm, _log, _observer, ha, storages, Advance) : null;
-        _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad, _follow);
+        _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, fencing, replica, membership)), "life-signs");
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Storage;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Following;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
@@ -56,8 +57,9 @@ internal sealed class FollowEffects(
     private bool _isBusy;
     private TimeSpan _convertAt;
     private TimeSpan? _lockedSince;
-
-    public HaScheduling Scheduling { get; private set; } = new();
+    private TimeSpan? _unreadSince;
+    private HaScheduling? _scheduling;
+    private (ManagerSettings Own, HaScheduling Scheduling, ManagerSettings Result)? _settings;
 
     public IEnumerable<Problem> Problems
     {
@@ -71,6 +73,16 @@ internal sealed class FollowEffects(
                 texts = texts.Prepend($"Proxmox's HA settings and requests are not followed. {Unusable(failure)}");
             return _unfollowed.Concat(texts.Select(text => Follower.NotFollowed(Problem.WholeCluster, text)));
         }
+    }
+
+    /// <summary>The node's settings, with the platform's options for placement in the place of its own.</summary>
+    public ManagerSettings Over(ManagerSettings own)
+    {
+        if (_scheduling is not { } scheduling)
+            return own;
+        if (_settings is not { } last || !ReferenceEquals(last.Own, own) || last.Scheduling != scheduling)
+            _settings = last = (own, scheduling, own with { Placement = scheduling.Over(own.Placement) });
+        return last.Result;
     }
 
     /// <summary>Returns false if the command does not concern the platform, and can be proposed at once.</summary>
@@ -97,6 +109,13 @@ internal sealed class FollowEffects(
     {
         foreach (var held in _held.Append(_writing).OfType<Held>())
             held.Asker.Tell(CommandPending.Instance);
+        if (log.HasAuthority
+            && CrmHandOver.IsDue(crm.Node.Self, log.Projected, observer.Observed, crm.Now - _unreadSince))
+        {
+            _unreadSince = null;
+            log.Resign("this CRM cannot use /etc/pve, and other nodes can");
+        }
+
         Poll();
     }
 
@@ -106,6 +125,7 @@ internal sealed class FollowEffects(
         switch (result)
         {
             case Read read:
+                _unreadSince = null;
                 OnRead(read.Config);
                 break;
             case Taken taken:
@@ -115,7 +135,7 @@ internal sealed class FollowEffects(
                 OnWritten(written);
                 break;
             case Failed failed:
-                _failure = failed.Error;
+                (_failure, _unreadSince) = (failed.Error, _unreadSince ?? crm.Now);
                 RefuseHeld(
                     new($"Nothing was changed, because Proxmox's files have this setting. {Unusable(_failure)}"));
                 break;
@@ -128,8 +148,8 @@ internal sealed class FollowEffects(
     }
 
     private string Unusable(string cause) =>
-        $"{crm.Node.Self}, which is the CRM, cannot use /etc/pve: {cause.TrimEnd('.')}. If 'pvecm status' is better on "
-        + $"other nodes, move the CRM by running on {crm.Node.Self}: systemctl restart akkaha";
+        $"{crm.Node.Self}, which is the CRM, cannot use /etc/pve: {cause.TrimEnd('.')}. If only other nodes have "
+        + "corosync's quorum, the CRM moves to one of them.";
 
     private void Poll()
     {
@@ -143,7 +163,7 @@ internal sealed class FollowEffects(
     {
         if (!log.HasAuthority)
             return;
-        (_isManager, Scheduling) = (config is not null, config?.Scheduling ?? new());
+        (_isManager, _scheduling) = (config is not null, config?.Scheduling);
         if (config is null)
         {
             StandDown();

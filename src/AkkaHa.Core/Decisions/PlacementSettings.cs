@@ -12,6 +12,9 @@ internal sealed record PlacementSettings(double MemoryOvercommit, double CpuOver
     /// <summary>Whether a node that reports its CPUs gets a limit of starts that follows from them.</summary>
     internal bool SizesStartsByHost { get; init; }
 
+    /// <summary>Whether the share of a node's memory that is allocated counts before its number of guests.</summary>
+    public bool RanksByMemory { get; init; }
+
     /// <summary>The settings of load balancing.</summary>
     public BalanceSettings Balance { get; init; } = BalanceSettings.Default;
 

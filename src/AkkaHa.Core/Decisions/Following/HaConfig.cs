@@ -69,19 +69,6 @@ internal sealed record ConfiguredGuest(NodeName Node, Func<ResourceDefinition> D
     public string? UnsettledBy { get; init; }
 }
 
-/// <summary>The datacenter's options for placement.</summary>
-/// <param name="RebalancesOnStart">Whether a stopped guest starts on the best node instead of its own.</param>
-/// <param name="Balances">Whether running guests are migrated to even out the load.</param>
-/// <param name="BalanceDelay">How long an imbalance must last; null if the options do not say.</param>
-internal sealed record HaScheduling(
-    bool RebalancesOnStart = false, bool Balances = false, TimeSpan? BalanceDelay = null)
-{
-    public PlacementSettings Over(PlacementSettings own) => !Balances ? own : own with
-    {
-        Balance = own.Balance with { IsAutomatic = true, Delay = BalanceDelay ?? own.Balance.Delay },
-    };
-}
-
 /// <summary>One reading of a platform's HA configuration and of its queue of requests.</summary>
 internal sealed record HaConfig
 {

@@ -67,6 +67,7 @@ internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen,
             : FormattableString.Invariant($"group {group.Name} gives it priority {rank.Priority}, and ");
         var where = rank.Away == 0 ? "it ran there last"
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
+            : rank.MemoryShare > 0 ? "it has the least allocated memory of the best nodes, for its size"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
         var drawback = rank.IsDoubted ? ", though a check has failed there"
             : rank.IsCutOff ? ", though it has no uplink there"

@@ -73,6 +73,10 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         Claims = Claims.With(resource, times);
     }
 
+    /// <summary>The <see cref="Rank.MemoryShare"/> once this much more is allocated.</summary>
+    public float MemoryShareWith(int memoryMib) =>
+        settings.RanksByMemory ? (float)(_memory + memoryMib) / Math.Max(node.MemoryMib, 1) : 0;
+
     public void AddStart() => Starting++;
 
     public NodeSlot Copy(bool hasFailed)

@@ -50,6 +50,7 @@ internal sealed partial class PlacementRound
             IsDoubted = DriverFit.Doubt(resource, slot.Report) is not null,
             IsCutOff = IsCutOff(resource, slot),
             Suspects = IsSuspect(resource) ? slot.Suspects.Remove(resource.Id).Count : 0,
+            MemoryShare = slot.MemoryShareWith(Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib),
             HasFailedRehearsal = hasFailedRehearsal,
             DataLoss = NeedsReplica(resource) ? ReplicaLag.Of(resource, slot.Report, _seen.Clock) ?? default : default,
             // A guest that has crashed needs only the room that it has just had.

@@ -36,6 +36,9 @@ internal readonly record struct Rank(
     /// <summary>For a guest that may crash its hosts, how many others of that kind are there.</summary>
     internal int Suspects { get; init; }
 
+    /// <summary>The share of the node's memory that is allocated with the resource; 0 if that does not count.</summary>
+    internal float MemoryShare { get; init; }
+
     /// <inheritdoc />
     public int CompareTo(Rank other)
     {
@@ -62,6 +65,8 @@ internal readonly record struct Rank(
             order = Soft.CompareTo(other.Soft);
         if (order == 0)
             order = (Away - AtHome).CompareTo(other.Away - other.AtHome);
+        if (order == 0)
+            order = MemoryShare.CompareTo(other.MemoryShare);
         return order == 0 ? Running.CompareTo(other.Running) : order;
     }
 

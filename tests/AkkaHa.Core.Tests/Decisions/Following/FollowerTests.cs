@@ -212,7 +212,7 @@ public sealed class FollowerTests : FollowedCluster
     [InlineData(true, "pve2")]
     public void A_start_goes_to_the_best_node_only_if_the_options_say_so(bool rebalances, string node)
     {
-        Config = Config with { Scheduling = new(RebalancesOnStart: rebalances) };
+        Config = Config with { Scheduling = new() { RebalancesOnStart = rebalances } };
         List(100);
         List(101, ListedState.Stopped);
         Follow();

@@ -19,7 +19,7 @@ internal sealed class HaParser
     public const string NodeRule = "node-affinity";
     public const string ResourceRule = "resource-affinity";
 
-    private const int SecondsPerRound = 10;
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(10);
 
     private static readonly Dictionary<string, string[]> _keys = new()
     {
@@ -87,7 +87,7 @@ internal sealed class HaParser
             KnowsAvoidance = features.HasAvoidance,
             KnowsExemption = features.HasExemption,
             ShutdownPolicy = Policy(Option(options, "ha", "shutdown_policy")),
-            Scheduling = Scheduling(Option(options, "crs", _schedulerKeys)),
+            Scheduling = Scheduling(Option(options, "crs", _schedulerKeys), options.GetValueOrDefault("max_workers")),
             Queue = [.. texts.Queue.Split('\n').Where(line => line.Trim().Length > 0).Select(Request)],
             Unread = [.. _unread],
             Unknown = [.. _unknown],
@@ -158,10 +158,24 @@ internal sealed class HaParser
         return policy;
     }
 
-    private static HaScheduling Scheduling(ProxmoxValue value) => new(
-        value.Has("ha-rebalance-on-start"),
-        value.Has("ha-auto-rebalance"),
-        Number(value.Option("ha-auto-rebalance-hold-duration")) * TimeSpan.FromSeconds(SecondsPerRound));
+    private HaScheduling Scheduling(ProxmoxValue crs, string? maxWorkers)
+    {
+        var mode = crs.Option("ha") ?? "basic";
+        if (mode is not ("basic" or "static" or "dynamic"))
+            NoteUnknown("datacenter.cfg", $"scheduler mode '{mode}'");
+        var hasThreshold = double.TryParse(
+            crs.Option("ha-auto-rebalance-threshold"), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture,
+            out var percent);
+        return new()
+        {
+            WeighsLoad = mode is "static" or "dynamic",
+            RebalancesOnStart = crs.Has("ha-rebalance-on-start"),
+            Balances = crs.Has("ha-auto-rebalance"),
+            BalanceThreshold = hasThreshold && double.IsFinite(percent) ? percent / 100 : null,
+            BalanceDelay = Number(crs.Option("ha-auto-rebalance-hold-duration")) * Round,
+            MaxWorkers = Number(maxWorkers) is > 0 and var workers ? workers : null,
+        };
+    }
 
     // Proxmox prefers the highest priority and defaults to 0. AkkaHa prefers the lowest.
     private static ResourceGroup Group(ProxmoxSection section)

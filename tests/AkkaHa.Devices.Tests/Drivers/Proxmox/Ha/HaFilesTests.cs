@@ -27,8 +27,8 @@ public sealed class HaFilesTests
                 Rules: "node-affinity: avoid\n\taffinity negative\n\tnodes a,b\n\tresources vm:100\n\tstrict 1\n\n"
                     + "resource-affinity: apart\n\taffinity negative\n\tresources vm:100,ct:1000\n\n"
                     + "node-affinity: off\n\tdisable\n\tnodes a\n\tresources ct:1000\n",
-                Datacenter: "crs: ha=dynamic,ha-auto-rebalance=1,ha-auto-rebalance-hold-duration=6\n"
-                    + "ha: shutdown_policy=migrate\n"),
+                Datacenter: "crs: ha=dynamic,ha-auto-rebalance=1,ha-auto-rebalance-hold-duration=6,"
+                    + "ha-auto-rebalance-threshold=12.5\nmax_workers: 6\nha: shutdown_policy=migrate\n"),
             _nine);
 
         Assert.Equal(
@@ -40,7 +40,8 @@ public sealed class HaFilesTests
         Assert.True(Assert.Single(config.Groups).Value is { Avoids: true, Restricted: true, Nodes.Count: 2 });
         Assert.Equal("strict apart ct:1000 vm:100", Assert.Single(config.Rules).Value.Describe());
         Assert.Equal(ShutdownPolicy.Migrate, config.ShutdownPolicy);
-        Assert.Equal(new(false, true, TimeSpan.FromMinutes(1)), config.Scheduling);
+        Assert.True(config.Scheduling is { WeighsLoad: true, Balances: true, BalanceThreshold: 0.125, MaxWorkers: 6 });
+        Assert.Equal(TimeSpan.FromMinutes(1), config.Scheduling.BalanceDelay);
         Assert.Empty(config.Unknown);
     }
 
@@ -51,10 +52,11 @@ public sealed class HaFilesTests
             new(
                 Resources: "vm: 100\n\tcolour red\n\tmax_restart 2\n\nct: 1000\n\tstate asleep\n\npod: 7\n\nvm: x\n",
                 Rules: "node-affinity: new\n\tinvert 1\n\tnodes a\n\tresources vm:100\n\nzone-affinity: z\n\n: \n",
-                Datacenter: "ha: shutdown_policy=7\ncrs: magic=1\n"),
+                Datacenter: "ha: shutdown_policy=7\ncrs: magic=1,ha=psychic\nmax_workers: 0\n"),
             _nine);
 
-        Assert.Equal(9, config.Unknown.Count);
+        Assert.Equal(10, config.Unknown.Count);
+        Assert.Equal(new(), config.Scheduling);
         Assert.Equal((2, ListedState.Unknown), (config.Guests[_vm].MaxRestart, config.Guests[_ct].State));
         Assert.Empty(config.Groups);
         Assert.Contains("new", config.Unread);
