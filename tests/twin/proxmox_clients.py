@@ -16,7 +16,7 @@ LIVE = {"online": 1, "with-local-disks": 1}
 class Clients:
     def __init__(self, lab: ProxmoxCluster) -> None:
         self.lab = lab
-        create = f"pveum user token add root@pam test{int(time.time())} --privsep 0 --output-format json"
+        create = f"pveum user token add root@pam test{time.time_ns()} --privsep 0 --output-format json"
         token = json.loads(lab.run(PVE1, create, check=True).stdout)
         self.authorization = f"Authorization: PVEAPIToken={token['full-tokenid']}={token['value']}"
 

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import time
 import uuid
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -36,6 +37,9 @@ BMC_OPTIONS = "--bmc pve1=10.78.0.11,pve2=10.78.0.12,pve3=10.78.0.13 --bmc-user 
 class ProxmoxCluster(Containers):
     """The machines in $MACHINES. See docs/twin-test.md."""
 
+    # The node whose /etc/pve is read; empty for any.
+    reader = ""
+
     def up(self) -> None:
         for node in NODES:
             self._find(node)
@@ -63,7 +67,12 @@ class ProxmoxCluster(Containers):
         del self.inits[host]
         # A container stays down after its reboot. A paused VM takes its whole stop timeout before that.
         until(lambda: not machine.exists(), f"{host} to shut down")
+        self._stop_watchdog(host)
         self.switch_on(host)
+
+    def switch_off(self, host: str) -> None:
+        super().switch_off(host)
+        self._stop_watchdog(host)
 
     def await_ready(self, node: str) -> None:
         self.platform_check = "touch /etc/pve/twin && systemctl is-active pve-guests"
@@ -77,7 +86,7 @@ class ProxmoxCluster(Containers):
 
     def read(self, path: str, node: str = "") -> str:
         try:
-            return self.path(node or self.any_node(), path).read_text()
+            return self.path(node or self.reader or self.any_node(), path).read_text()
         except OSError:
             return ""
 
@@ -86,8 +95,12 @@ class ProxmoxCluster(Containers):
 
     def tasks(self) -> dict[str, bool]:
         """The UPIDs of the recent tasks, and whether each still runs."""
-        lines = "".join(self.read("/var/log/pve/tasks/active", node) for node in [*self.inits]).splitlines()
-        return {fields[0]: len(fields) < 3 for fields in map(str.split, lines)}
+        tasks = {}
+        for node in [*self.inits]:
+            for upid, _, *end in map(str.split, self.read("/var/log/pve/tasks/active", node).splitlines()):
+                # Proxmox notes the end of a task that was killed only when it next lists them.
+                tasks[upid] = not end and self.path(node, f"/proc/{int(upid.split(':')[2], 16)}").exists()
+        return tasks
 
     def has_akkaha(self) -> bool:
         return self.path(self.any_node(), "/etc/akkaha/node.conf").exists()
@@ -104,6 +117,15 @@ class ProxmoxCluster(Containers):
     def switch_back(self) -> None:
         if not self.is_stock():
             self.run(NODES[0], "akkaha proxmox switch-back --yes", check=True)
+
+    def _stop_watchdog(self, host: str) -> None:
+        """It runs outside the machine, so it would outlast a power cut and then boot the machine."""
+        def is_stopped() -> bool:
+            with suppress(OSError), (self.directory / f"{host}.watchdog/watchdog").open("r+b", buffering=0) as device:
+                return device.write(b"V") == 1
+            return False
+
+        until(is_stopped, f"the watchdog of {host} to be closed")
 
     def _set_up(self, has_bmcs: bool) -> None:
         if not self.package:
@@ -156,7 +178,7 @@ class Guest:
             published = "starting" if service["state"] == "started" and not service.get("running") else service["state"]
             published += " with an order" if "cmd" in service else ""
             published += f" on {service['node']}" if service["node"] != node else ""
-        runs_on = " and ".join(host for host in [*self.lab.inits] if self._runs_on(host))
+        runs_on = " and ".join(host for host in [*self.lab.inits] if self.instance_on(host))
         return View(node, requested, published, runs_on, self.boots())
 
     def boots(self) -> int:
@@ -167,6 +189,14 @@ class Guest:
         """Those that do the work. A task such as 'hastart' only writes a request."""
         own = re.compile(rf":(?!ha)[\w-]+:{self.number}:")
         return {upid: is_running for upid, is_running in self.lab.tasks().items() if own.search(upid)}
+
+    def instance_on(self, node: str) -> str:
+        """What identifies its process there; empty if it has none."""
+        if self.tool == "pct":
+            own = rf"(\d+) @/var/lib/lxc/{self.number}/command"
+            return min(re.findall(own, self.lab.read("/proc/1/net/unix", node)), key=int, default="")
+        pid = self.lab.read(f"/run/qemu-server/{self.number}.pid", node).strip()
+        return pid if pid and f"/{self.number}.pid" in self.lab.read(f"/proc/{pid}/cmdline", node) else ""
 
     def is_settled(self) -> bool:
         if self.id in self.lab.read("/etc/pve/ha/crm_commands") or any(self.tasks().values()):
@@ -193,12 +223,6 @@ class Guest:
         if self.tool == "qm":
             return f"pkill -KILL --pidfile /run/qemu-server/{self.number}.pid kvm\\|qemu"
         return f"kill -KILL $(lxc-info --name {self.number} --pid --no-humanize)"
-
-    def _runs_on(self, node: str) -> bool:
-        if self.tool == "pct":
-            return f"@/var/lib/lxc/{self.number}/command" in self.lab.read("/proc/1/net/unix", node)
-        pid = self.lab.read(f"/run/qemu-server/{self.number}.pid", node).strip()
-        return bool(pid) and f"/{self.number}.pid" in self.lab.read(f"/proc/{pid}/cmdline", node)
 
 
 def add_all(lab: ProxmoxCluster, guests: list[Guest], settings: str = "") -> None:

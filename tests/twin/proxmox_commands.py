@@ -46,6 +46,8 @@ class Commands:
             (f"{tool} stop $G", stopped, PVE1, 0),
             (f"{tool} migrate $G {PVE2}", stopped, PVE2, 0),
             ("ha-manager set $ID --state started", running, PVE2, 1),
+            ("ha-manager set $ID --state stopped", stopped, PVE2, 0),
+            (f"{tool} start $G", running, PVE2, 1),
             ("ha-manager set $ID --state disabled", partial(stopped, requested="disabled"), PVE2, 0),
             ("ha-manager set $ID --state started --max_restart 3", running, PVE2, 1),
             ("ha-manager set $ID --state ignored", partial(running, requested="ignored"), PVE2, 0),
@@ -100,6 +102,25 @@ class Commands:
         self.lab.run(PVE1, "ha-manager rules remove pair", check=True)
         for each in guests:
             each.remove()
+
+    def own_commands(self) -> None:
+        """AkkaHa's commands change Proxmox's files."""
+        guest = Guest(self.lab, "qm")
+        self.lab.run(PVE1, f"qm start {guest.number}", check=True)
+        for command, view in [
+            ("add $ID", running(PVE1, 1)),
+            ("set $ID --state stopped", stopped(PVE1, 1)),
+            ("set $ID --state started --max-restart 4", running(PVE1, 2)),
+            (f"prefer $ID {PVE2}", running(PVE2, 2)),
+        ]:
+            self.lab.run(PVE1, f"akkaha {command.replace('$ID', guest.id)}", check=True)
+            expect_view(f"after 'akkaha {command}'", guest, view)
+        for name, pattern in (("resources", rf"{guest.number}\n(\s+\S.*\n)*\s+max_restart 4"), ("rules", guest.id)):
+            expect(f"{pattern} in {name}.cfg", True,
+                   lambda: bool(re.search(pattern, self.lab.read(f"/etc/pve/ha/{name}.cfg"))), seconds=0)
+        self.lab.run(PVE1, f"akkaha remove {guest.id}", check=True)
+        expect_view("after 'akkaha remove'", guest, running(PVE2, 2, requested=""))
+        guest.remove()
 
     def _walk(self, tool: str, steps: list[tuple[str, Callable[[str, int], View], str, int]]) -> None:
         """A step is a command, the state and the node that must follow, and how often the guest boots for it."""

@@ -27,6 +27,9 @@ SURVIVOR = "a survivor"
 SPARE_OFFSET = 1000
 # Many exits in a row would otherwise count as failed starts.
 SETTINGS = "\tmax_restart 9\n"
+# A twin whose process is new has a boot to come, except after the first of these. After the second it always has.
+LIVE_MOVES = ("migrate", "ha-migrate", "akkaha-migrate")
+RESTARTS = ("crash", "reset", "reboot-inside")
 
 # What differs between two guests under one manager, too.
 INCIDENTAL = re.compile(r"^(smbios1|vmgenid|meta|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
@@ -108,6 +111,7 @@ class ProxmoxPair:
         # A step that the whole batch has taken.
         self.pending = "add"
         self.is_removed = False
+        self.instance = ""
         self.twin: dict[str, Any] = {}
 
     def choices(self) -> dict[str, int]:
@@ -130,7 +134,7 @@ class ProxmoxPair:
     def follow(self, name: str, codes: list[int], output: str = "") -> None:
         """Takes the twin one step further."""
         if self.platform.is_recording:
-            self._settle(boots=self.twin.get("boots", 0) + (name in ("crash", "reboot-inside")))
+            self._settle(name)
             self.transcript.append({"step": name, "codes": codes, "output": output, "then": self._observe()})
             if os.environ.get("TWIN_VERBOSE") and any(codes):
                 print(f"{name} fails on the twin: {output}", flush=True)
@@ -173,21 +177,28 @@ class ProxmoxPair:
             self.is_removed = True
             self.guest.remove()
 
-    def _settle(self, boots: int) -> None:
+    def _settle(self, step: str) -> None:
+        is_live_move = self.guest.tool == "qm" and step in LIVE_MOVES
+
         def is_settled() -> bool:
             view = self.guest.view()
+            if view.published == "error":
+                raise BrokenTwin("it cannot start")
             # The stock HA leaves a disabled guest on its dead node.
             if view.node not in self.lab.inits:
                 return view.requested == "disabled"
-            return self.guest.is_settled() and view.boots >= boots
+            is_new = self.guest.instance_on(view.node) not in ("", self.instance) and not is_live_move
+            must_boot = is_new or step in RESTARTS
+            return self.guest.is_settled() and (not must_boot or view.boots > self.twin.get("boots", 0))
 
         try:
-            # One round takes up the request. During the second, a guest that was only launched boots.
+            # One round takes up the request, and the next one sees its result.
             for _ in range(2):
                 await_round(self.lab)
                 until(is_settled, self.guest.id)
         except TimeoutError:
             raise BrokenTwin(f"it does not settle: {self.guest.view()}") from None
+        self.instance = self.guest.instance_on(self.guest.view().node)
 
     def _observe(self) -> dict[str, Any]:
         view, number = self.guest.view(), self.guest.number
