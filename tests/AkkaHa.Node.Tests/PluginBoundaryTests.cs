@@ -22,6 +22,8 @@ public sealed class PluginBoundaryTests
         "Devices/Drivers/Proxmox/ProxmoxDriverType.cs",
         // Released commands.
         "Cli/Commands/Proxmox/", "Cli/Import/",
+        // It reads the platforms of clusters that have no daemon.
+        "Cli/Assess/",
         // The option that selects the lab's BMCs.
         "Lab/LabCluster.cs",
         // They create a guest of the one driver that has replicas.
@@ -40,6 +42,8 @@ public sealed class PluginBoundaryTests
         // Released commands.
         "Cli/Commands/Proxmox/", "Cli/Import/", "Cli/Commands/Guests/ImportCommand.cs",
         "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",
+        // It reads the platforms of clusters that have no daemon.
+        "Cli/Assess/",
         // The lab's guest is the other half of the embedded driver.
         "Lab/Canary/EmbeddedGuest.cs",
         // Its BMCs are the other half of these devices.

@@ -15,7 +15,7 @@ internal static class CommandGroups
     [
         ("Set up the cluster",
         [
-            new("setup"), new("doctor"), new("config"), new("guard"),
+            new("assess"), new("setup"), new("doctor"), new("config"), new("guard"),
             new("proxmox, import", "Take guests over from Proxmox's ha-manager, or out of Proxmox."),
             new("certificate, api", "Manage access: certificates, users and tokens."),
         ]),

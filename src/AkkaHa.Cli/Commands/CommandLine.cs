@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using AkkaHa.Cli.Assess;
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Commands.Drills;
@@ -60,6 +61,7 @@ internal static class CommandLine
             + "It also accepts Proxmox's ha-manager and pvecm commands.\n"
             + "Every node serves a web page: https://NODE:4480/")
         {
+            AssessCommand.Create(),
             SetupCommand.Create(config => NodeCommand.Check(config, isOfSetup: true)),
             NodeCommand.Create(runNode),
             DoctorCommand.Create(),

@@ -21,6 +21,8 @@ internal static class Examples
 
     public static ImmutableList<Example> All { get; } =
     [
+        new("assess libvirt hosts", "akkaha assess kvm1 kvm2 kvm3") { IsEveryday = false },
+        new("assess the loss of a rack", "akkaha assess --zone a=pve1,pve2 --fail a") { IsEveryday = false },
         new("check the cluster", "akkaha status"),
         new("mute a known problem", "akkaha problems mute node-down pve2 --for 3d") { IsEveryday = false },
         new("see why a guest is down", "akkaha explain vm:100") { AlsoAt = ["add", "clear", "set", "resource"] },

@@ -12,6 +12,9 @@ namespace AkkaHa.Devices.Storage;
 internal sealed class DiskBindings(
     IReadOnlyList<StorageDefinition> storages, IReadOnlyList<Mount> mounts, IReadOnlyList<VolumeGroup> groups)
 {
+    /// <summary>How to say that a storage is shared, where there is no configuration to edit.</summary>
+    public string? HowToDeclare { get; init; }
+
     /// <summary>Why only this host may use a disk, with the remedy; null if any host may.</summary>
     /// <param name="disk">The disk, with the path of a file or a device.</param>
     /// <param name="ifUnknown">The answer for a logical volume that LVM has not listed.</param>
@@ -71,7 +74,7 @@ internal sealed class DiskBindings(
         var definition = Mount.Holding(real, mounts) is { } mount && StorageDiscovery.IsSharedType(mount.Type)
             ? $" {{ type = dir, shared = on, path = \"{mount.Point}\", mount-point = \"{mount.Point}\" }}"
             : "";
-        return $"Its disk {disk.Path} is not on a shared storage. Move it to one. If all nodes already share it, run "
-            + $"'akkaha config edit' and add akkaha.storage.{name}{definition}.";
+        return $"Its disk {disk.Path} is not on a shared storage. Move it to one. If all nodes already share it, "
+            + $"{HowToDeclare ?? $"run 'akkaha config edit' and add akkaha.storage.{name}{definition}"}.";
     }
 }

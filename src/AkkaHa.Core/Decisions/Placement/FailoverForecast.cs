@@ -44,10 +44,7 @@ internal static class FailoverForecast
         ClusterState state, PlacementRound current, ILookup<NodeName, ResourceRecord> expendable,
         ImmutableSortedSet<NodeName> failed, IEnumerable<ResourceRecord> affected, Explains explains)
     {
-        // A guest in recovery needs more proof of a node's data than one that an operator moves.
-        var down = affected.Select(
-            guest => guest.Evidence.Assuming([]) with { Owner = null, Actual = ActualState.Recovery });
-        var guests = PlacementPriority.ByImportance(state, down).ToList();
+        var guests = PlacementPriority.ByImportance(state, affected.Select(Down)).ToList();
         var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
         var after = tied.Aggregate(state, (next, guest) => next.With(guest));
         var round = failed.Aggregate(current.Fork(after), (next, node) => next.Fork(after, failed: node));
@@ -66,4 +63,8 @@ internal static class FailoverForecast
             };
         }
     }
+
+    /// <summary>A guest after its node's failure. A recovery needs more proof of data than a move.</summary>
+    public static ResourceRecord Down(ResourceRecord guest) =>
+        guest.Evidence.Assuming([]) with { Owner = null, Actual = ActualState.Recovery };
 }

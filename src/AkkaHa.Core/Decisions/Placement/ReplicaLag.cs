@@ -82,7 +82,7 @@ internal static class ReplicaLag
             (var lag, { } rpo) => lag > rpo ? $"lacks the writes of {Text(lag)}, and its RPO is {Text(rpo)}" : null,
         };
 
-    private static string? Overdue(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
+    public static string? Overdue(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
         LastWrite(guest, now) > replica.Deadline
             ? $"is overdue, and lacks the writes of {Text(Lag(guest, replica, now))}"
             : null;

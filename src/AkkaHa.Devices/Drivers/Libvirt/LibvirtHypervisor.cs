@@ -129,11 +129,8 @@ internal sealed class LibvirtHypervisor
 
     bool IDriverReports.IsInDoubt(ResourceId id) => _check.IsInDoubt(id);
 
-    // A hook of the administrator often allocates a guest's pages when it starts.
     IReadOnlyDictionary<string, long> IDriverReports.Supplies(IReadOnlyList<ResourceDefinition> here) =>
-        new HostAnswers(_client, _files).HasHook
-            ? []
-            : new HugePagePools(_files.Local).Supplies(here.SelectMany(guest => ClaimSet.Of(guest).All));
+        HugePagePools.SuppliesFor(here, _client, _files);
 
     Task<IReadOnlyList<string>> IDriverReports.InterfacesAsync(ResourceDefinition guest) =>
         guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver } driver

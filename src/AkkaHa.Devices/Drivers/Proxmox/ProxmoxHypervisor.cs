@@ -31,7 +31,6 @@ internal sealed class ProxmoxHypervisor
 
     private readonly NodeName _node;
     private readonly ConcurrentDictionary<ResourceId, GuestWatcher> _guests = new();
-    private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ExitWatchers _exits = new();
     private readonly ProxmoxCluster _cluster;
@@ -102,26 +101,11 @@ internal sealed class ProxmoxHypervisor
         }
     }
 
-    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
-        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
-    {
-        var view = await _cluster.TryReadAsync().ConfigureAwait(false);
-        Dictionary<ResourceId, string> problems = [];
-        foreach (var guest in guests)
-        {
-            var problem = view is null
-                ? ProxmoxReadiness.NoAnswer
-                : await _readiness.ProblemAsync(guest.Id, view, cancellationToken).ConfigureAwait(false);
-            var doubt = problem is null ? await _readiness.DoubtAsync(guest.Id, view!).ConfigureAwait(false) : null;
-            _isInDoubt[guest.Id] = doubt is not null;
-            if ((problem ?? doubt) is { } finding)
-                problems[guest.Id] = finding;
-        }
+    public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
+        _readiness.CheckAsync(guests.Select(guest => guest.Id), cancellationToken);
 
-        return problems;
-    }
-
-    public bool IsInDoubt(ResourceId id) => _isInDoubt.GetValueOrDefault(id);
+    public bool IsInDoubt(ResourceId id) => _readiness.IsInDoubt(id);
 
     public IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) =>
         _readiness.Supplies(_guests.ContainsKey);
@@ -220,14 +204,8 @@ internal sealed class ProxmoxHypervisor
         return null;
     }
 
-    public async Task<IReadOnlyList<string>> InterfacesAsync(ResourceDefinition guest)
-    {
-        if (guest.Driver?.Name != Kind)
-            return [];
-        var view = await _cluster.TryRecentAsync().ConfigureAwait(false)
-            ?? throw new IOException(ProxmoxReadiness.NoAnswer);
-        return view.Guests.TryGetValue(guest.Id, out var config) ? new GuestSummary(config, view).Bridges : [];
-    }
+    public async Task<IReadOnlyList<string>> InterfacesAsync(ResourceDefinition guest) =>
+        guest.Driver?.Name == Kind ? await _readiness.BridgesAsync(guest.Id).ConfigureAwait(false) : [];
 
     public Task<AgentAnswer> PingAgentAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>

@@ -20,12 +20,40 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
     private readonly PathCheck _paths = new(path => cluster.Host.Root + path, cluster.Time);
 
     private readonly ConcurrentDictionary<ResourceId, DiskReplica> _replicas = [];
+    private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = new();
 
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas =>
         _replicas.ToImmutableSortedDictionary(replica => replica.Key, replica => replica.Value.SyncedAt);
 
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Deadlines =>
         _replicas.ToImmutableSortedDictionary(replica => replica.Key, replica => replica.Value.Deadline);
+
+    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IEnumerable<ResourceId> guests, CancellationToken cancellationToken)
+    {
+        var view = await cluster.TryReadAsync().ConfigureAwait(false);
+        Dictionary<ResourceId, string> problems = [];
+        foreach (var id in guests)
+        {
+            var problem = view is null
+                ? ProxmoxReadiness.NoAnswer
+                : await ProblemAsync(id, view, cancellationToken).ConfigureAwait(false);
+            var doubt = problem is null ? await DoubtAsync(id, view!).ConfigureAwait(false) : null;
+            _isInDoubt[id] = doubt is not null;
+            if ((problem ?? doubt) is { } finding)
+                problems[id] = finding;
+        }
+
+        return problems;
+    }
+
+    public bool IsInDoubt(ResourceId id) => _isInDoubt.GetValueOrDefault(id);
+
+    public async Task<IReadOnlyList<string>> BridgesAsync(ResourceId id)
+    {
+        var view = await cluster.TryRecentAsync().ConfigureAwait(false) ?? throw new IOException(NoAnswer);
+        return view.Guests.TryGetValue(id, out var config) ? new GuestSummary(config, view).Bridges : [];
+    }
 
     public async Task<string?> ProblemAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
     {
@@ -47,7 +75,7 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
         if (guest.Storages.Find(storage => !storage.IsOn(view.Self)) is { } missing)
             return $"the storage {missing.Name} is not enabled there";
         return guest.Needs.Where(need => !Path.Exists(cluster.Host.Root + need.Path))
-            .Select(need => $"it lacks {need.What}").FirstOrDefault()
+            .Select(need => $"it lacks {need.What} (add it there, or take it off the guest)").FirstOrDefault()
             ?? new GuestDevices(config).MissingMapping(view)
             ?? await HookscriptProblemAsync(config, view).ConfigureAwait(false);
     }
@@ -86,7 +114,7 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
             var path = ProxmoxHook.PathOf(cluster.Host, own, view);
             return await _snippets.RunAsync(() => ToolPath.Find(path), FileTimeout, cluster.Time)
                 .ConfigureAwait(false) is null
-                ? $"its hookscript {own} is missing there, or not executable"
+                ? $"its hookscript {own} is missing there, or not executable (put it on a shared storage)"
                 : null;
         }
         catch (IOException e)

@@ -16,6 +16,11 @@ internal sealed class Uplinks(string directory = "/sys/class/net")
     public bool IsDead(string name) =>
         !name.Contains('/', StringComparison.Ordinal) && Works(name) == false && !MayBeOpenVSwitch(name);
 
+    /// <summary>The NICs below a bridge, bond or VLAN, or the interface itself; empty if that is not known.</summary>
+    public List<string> NicsOf(string name) => LowerOf(name) is [_, ..] lower
+        ? [.. lower.Where(port => !IsGuestPort(port)).SelectMany(NicsOf).Distinct()]
+        : MayBeOpenVSwitch(name) ? [] : [name];
+
     // Such a bridge's interface is only its internal port, which guests do not need. sysfs does not link it to the
     // other ports, so it looks like a virtual NIC on a host that has a datapath.
     private bool MayBeOpenVSwitch(string name) =>

@@ -28,6 +28,9 @@ internal sealed class HostCheck(
 
     public LibvirtTrial Trial { get; } = new(settings, client.Api, files);
 
+    /// <summary>If set, no trial guest is started. The suspicions that one would have settled are put here.</summary>
+    public Dictionary<ResourceId, string>? Untried { get; init; }
+
     /// <summary>Completes when the trials that the checks so far have begun are over.</summary>
     public Task Idle => Task.WhenAll(_machines.Idle, _secrets.Idle);
 
@@ -126,7 +129,7 @@ internal sealed class HostCheck(
         List<string> doubts =
         [
             .. deniedPaths,
-            .. ofEmulator.Count > 0 ? [] : await MachineDoubtsAsync(domain, machine).ConfigureAwait(false),
+            .. ofEmulator.Count > 0 ? [] : await MachineDoubtsAsync(guest.Id, domain, machine).ConfigureAwait(false),
             .. isActive(guest) ? [] : await machine.MissingPagesAsync(domain).ConfigureAwait(false),
             .. await nics.DoubtsAsync(domain).ConfigureAwait(false),
             .. await _secrets.DoubtsAsync(domain, host, access?.Qemu).ConfigureAwait(false),
@@ -150,11 +153,17 @@ internal sealed class HostCheck(
     }
 
     // A trial of the host follows each change and each hour, and then this one is repeated too.
-    private async Task<List<string>> MachineDoubtsAsync(XElement domain, MachineCheck machine)
+    private async Task<List<string>> MachineDoubtsAsync(ResourceId id, XElement domain, MachineCheck machine)
     {
         var suspicions = await machine.SuspicionsAsync(domain).ConfigureAwait(false);
         if (suspicions.Count == 0)
             return [];
+        if (Untried is not null)
+        {
+            Untried[id] = string.Join("; ", suspicions);
+            return [];
+        }
+
         var trial = Trial.WithMachineOf(domain);
         var failure = await _machines.FindingAsync(
             trial.Text(), $"{Trial.Passed} {string.Concat(suspicions)}", _ => StartProof.MaxAge,

@@ -1,5 +1,7 @@
 using System.Globalization;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
@@ -10,6 +12,13 @@ internal sealed class HugePagePools(Func<string, string> local)
 {
     private const string Prefix = "hugepages-";
     private const int KibPerMib = 1024;
+
+    /// <summary>No limit if the administrator has a hook, which often allocates a guest's pages at its start.</summary>
+    public static IReadOnlyDictionary<string, long> SuppliesFor(
+        IEnumerable<ResourceDefinition> here, DomainClient client, LibvirtFiles files) =>
+        new HostAnswers(client, files).HasHook
+            ? []
+            : new HugePagePools(files.Local).Supplies(here.SelectMany(guest => ClaimSet.Of(guest).All));
 
     /// <param name="held">The claims of this host's managed guests. Pages that others use are lost to them.</param>
     public Dictionary<string, long> Supplies(IEnumerable<Claim> held)

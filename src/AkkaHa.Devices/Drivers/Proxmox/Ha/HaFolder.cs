@@ -104,7 +104,7 @@ internal sealed class HaFolder(ProxmoxHost host)
         return false;
     }
 
-    private bool Mentions(string module, string word) =>
+    public bool Mentions(string module, string word) =>
         ProxmoxHost.Lines($"{Modules}/{module}").Any(line => line.Contains(word, StringComparison.Ordinal));
 
     // Any error but a missing file must not read as an empty one.

@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Cli.Assess.Hosts;
+
+/// <summary>Reads and checks guests as the Proxmox driver does.</summary>
+internal sealed class ProxmoxReader(NodeName node, ProxmoxCluster cluster) : IGuestReader
+{
+    private readonly ProxmoxReadiness _readiness = new(cluster);
+
+    public string Driver => DriverDefinition.Proxmox;
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> ReplicaDeadlines => _readiness.Deadlines;
+
+    public async Task<(List<SurveyedGuest>, List<SharedStorage>)> FindAsync(List<string> problems)
+    {
+        var view = await cluster.ReadAsync().ConfigureAwait(false);
+        var processes = new ProxmoxProcesses(cluster.Host);
+        var guests =
+            from config in view.Guests.Values
+            where config.Node == view.Self && processes.Find(config.Id) is not null
+            let summary = new GuestSummary(config, view)
+            let guest = summary.Describe(node, acceptsDataLoss: summary.Datasets.Count > 0)
+            select new SurveyedGuest(guest, GuestDisks.None, []) { Tie = guest.Driver!.BoundBecause };
+        return ([.. guests], [.. view.Storages.Values.Where(storage => storage.IsProbed).Select(StorageOf)]);
+    }
+
+    public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(List<ResourceDefinition> guests) =>
+        _readiness.CheckAsync(guests.Select(guest => guest.Id), default);
+
+    public bool IsInDoubt(ResourceId id) => _readiness.IsInDoubt(id);
+
+    public IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) =>
+        _readiness.Supplies(_ => true);
+
+    public Task<IReadOnlyList<string>> InterfacesAsync(ResourceDefinition guest) =>
+        _readiness.BridgesAsync(guest.Id);
+
+    private static SharedStorage StorageOf(ProxmoxStorage storage) => storage.Type switch
+    {
+        "rbd" => new(storage.Name, StorageType.Rbd, ""),
+        "lvm" => new(storage.Name, StorageType.Lvm, $"/dev/{storage.Property("vgname")}"),
+        _ => new(storage.Name, StorageType.Dir, storage.Root),
+    };
+}
