@@ -10,7 +10,8 @@ internal static partial class Mounts
 
     /// <summary>Whether a path equals a directory or is below it, judging by the names alone.</summary>
     public static bool Contains(string directory, string path) =>
-        (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
+        directory.AsSpan().TrimEnd('/') is var parent && path.AsSpan().StartsWith(parent, StringComparison.Ordinal)
+        && (path.Length == parent.Length || path[parent.Length] == '/');
 
     /// <summary>A path's entry in a mount table, by default this process's. Follows no link.</summary>
     public static MountEntry? EntryOf(string path, IReadOnlyList<MountEntry>? mounts = null) =>
@@ -25,9 +26,9 @@ internal static partial class Mounts
         .MaxBy(mount => mount.Length) ?? directory;
 
     /// <summary>The mounts that this process sees.</summary>
-    public static List<MountEntry> Table() => Of("self");
+    public static IReadOnlyList<MountEntry> Table() => MountTable.Current().Entries;
 
-    public static List<Mount> All() => Table().ConvertAll(entry => entry.Mount);
+    public static List<Mount> All() => [.. Table().Select(entry => entry.Mount)];
 
     /// <summary>The mounts that a process sees.</summary>
     /// <param name="process">Its name below <c>/proc</c>.</param>
@@ -35,8 +36,7 @@ internal static partial class Mounts
         [.. File.ReadLines($"/proc/{process}/mountinfo").Select(MountEntry.Parse)];
 
     /// <summary>Each mount's file system type by device number.</summary>
-    internal static ILookup<string, string> Types() =>
-        Table().ToLookup(entry => entry.Device, entry => entry.Mount.Type);
+    internal static ILookup<string, string> Types() => MountTable.Current().Types;
 
     /// <summary>The type of the file system that holds a file, or would hold it. Follows links, and may hang.</summary>
     internal static string? TypeAt(string path) =>

@@ -127,6 +127,14 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags, int mode);
 
+    public const short PollPriority = 2;
+
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly record struct PollRequest(int Descriptor, short Events, short Returned = 0);
+
+    [LibraryImport(Library, EntryPoint = "poll")]
+    public static partial int Poll(ref PollRequest request, nuint count, int timeout);
+
     [LibraryImport(Library, EntryPoint = "setns", SetLastError = true)]
     public static partial int SetNamespace(int descriptor, int type);
 

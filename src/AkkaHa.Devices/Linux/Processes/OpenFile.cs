@@ -59,9 +59,9 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     /// <summary>The files of a process whose paths match a filter; none if it is gone or unreadable.</summary>
     public static IEnumerable<OpenFile> Of(int pid, Func<string, bool>? filter = null)
     {
-        foreach (var (info, link, target) in Links(pid))
+        foreach (var (link, target) in Links(pid))
         {
-            if (target is ['/', ..] && filter?.Invoke(target) != false && AccessOf(info) is { } access)
+            if (target is ['/', ..] && filter?.Invoke(target) != false && AccessOf(link) is { } access)
                 yield return new OpenFile(target, link, access);
         }
     }
@@ -73,28 +73,30 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
         Links(pid).Select(
             open => (int.Parse(System.IO.Path.GetFileName(open.Link), CultureInfo.InvariantCulture), open.Target));
 
-    private static IEnumerable<(string Info, string Link, string Target)> Links(int pid)
+    private static IEnumerable<(string Link, string Target)> Links(int pid)
     {
-        if (ProcessStat.Read(pid) is not { ProcDirectory: var folder })
+        if (ProcessStat.Read(pid) is not { IsKernelThread: false, ProcDirectory: var folder })
             yield break;
         // Not fd/: .NET stats the target of each link that it lists, which would block on a hung storage.
         foreach (var info in ProcFs.OrDefault(() => Directory.GetFiles(folder + "fdinfo")) ?? [])
         {
             var link = folder + "fd/" + System.IO.Path.GetFileName(info);
             if (ProcFs.LinkTarget(link) is { } target)
-                yield return (info, link, target);
+                yield return (link, target);
         }
     }
 
-    private static FileAccess? AccessOf(string info)
+    // The permissions of the link itself are the descriptor's access mode.
+    private static unsafe FileAccess? AccessOf(string link)
     {
-        const int AccessMode = 3;
-        return FieldOf(info, "flags:") is not { } flags ? null : (Convert.ToInt32(flags, 8) & AccessMode) switch
-        {
-            0 => FileAccess.Read,
-            1 => FileAccess.Write,
-            _ => FileAccess.ReadWrite,
-        };
+        const int CurrentDirectory = -100, NoFollow = 0x100, WantsMode = 2, AnswerLength = 256, ModeOffset = 28;
+        var answer = stackalloc byte[AnswerLength];
+        if (LibC.Statx(CurrentDirectory, link, NoFollow, WantsMode, answer) != 0)
+            return null;
+        var mode = (UnixFileMode)(*(ushort*)(answer + ModeOffset));
+        return (mode & UnixFileMode.UserWrite) == 0 ? FileAccess.Read
+            : (mode & UnixFileMode.UserRead) == 0 ? FileAccess.Write
+            : FileAccess.ReadWrite;
     }
 
     private static string? FieldOf(string info, string name) => ProcFs.OrDefault(

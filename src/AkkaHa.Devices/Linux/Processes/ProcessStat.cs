@@ -13,6 +13,8 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
     /// <summary>Clock ticks in a second; the kernel's interface has fixed it at 100.</summary>
     public const int TicksPerSecond = 100;
 
+    private const int FieldsRead = 49;
+
     // PF_KTHREAD
     private const uint KernelThreadFlag = 0x200000;
 
@@ -85,6 +87,8 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
     /// </summary>
     public static bool IsStopped(int pid)
     {
+        if (Read(pid) is { IsDead: false, State: not ('T' or 't') })
+            return false;
         try
         {
             return Tasks(pid).Select(ReadThread)
@@ -103,20 +107,23 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
         var nameEnd = text.LastIndexOf(')');
         if (nameStart < 0 || nameEnd < nameStart)
             return null;
-        var fields = text[(nameEnd + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (fields.Length < 21)
+        var rest = text.AsSpan(nameEnd + 1);
+        Span<Range> at = stackalloc Range[FieldsRead + 1];
+        var count = rest.Split(at, ' ', StringSplitOptions.RemoveEmptyEntries);
+        if (count < 21)
             return null;
+        var hasLayout = count >= FieldsRead && rest[at[48]] is not "0";
         return new ProcessStat(
             int.Parse(text.AsSpan(0, nameStart), CultureInfo.InvariantCulture),
-            fields[0][0],
-            int.Parse(fields[1], CultureInfo.InvariantCulture),
-            int.Parse(fields[3], CultureInfo.InvariantCulture),
-            long.Parse(fields[19], CultureInfo.InvariantCulture))
+            rest[at[0]][0],
+            int.Parse(rest[at[1]], CultureInfo.InvariantCulture),
+            int.Parse(rest[at[3]], CultureInfo.InvariantCulture),
+            long.Parse(rest[at[19]], CultureInfo.InvariantCulture))
         {
             Name = text[(nameStart + 1)..nameEnd],
-            HasMemory = fields[20] != "0",
-            IsKernelThread = (uint.Parse(fields[6], CultureInfo.InvariantCulture) & KernelThreadFlag) != 0,
-            MemoryLayout = fields.Length > 48 && fields[48] != "0" ? $"{fields[25]} {fields[45]} {fields[48]}" : null,
+            HasMemory = rest[at[20]] is not "0",
+            IsKernelThread = (uint.Parse(rest[at[6]], CultureInfo.InvariantCulture) & KernelThreadFlag) != 0,
+            MemoryLayout = hasLayout ? $"{rest[at[25]]} {rest[at[45]]} {rest[at[48]]}" : null,
         };
     }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Xml.Linq;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
@@ -54,9 +55,8 @@ internal sealed class DomainOperations(LibvirtFiles files)
 
     private XElement? ReadJobs(string domain) => BestEffort.Read(() =>
     {
-        var text = File.ReadAllText(files.Local(files.Status(domain)));
-        var hasJobs = text.Contains("<job ", StringComparison.Ordinal)
-            || text.Contains("<blockjob ", StringComparison.Ordinal);
-        return hasJobs ? DomainElements.Parse(text) : null;
+        var bytes = File.ReadAllBytes(files.Local(files.Status(domain)));
+        var hasJobs = bytes.AsSpan().IndexOf("<job "u8) >= 0 || bytes.AsSpan().IndexOf("<blockjob "u8) >= 0;
+        return hasJobs ? DomainElements.Parse(Encoding.UTF8.GetString(bytes)) : null;
     });
 }
