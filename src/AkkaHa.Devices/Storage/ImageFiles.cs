@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -17,20 +18,27 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
     private const int Version3Length = 104;
 
     private static readonly ImageFiles _none = new(null, []);
+    private static readonly ImageFiles _unreadable = _none with { IsRead = false };
+
+    public bool IsRead { get; private init; } = true;
 
     /// <summary>Reads an image's header. An unreadable image, or one of another format, refers to no files.</summary>
     public static ImageFiles Of(string path)
     {
+        var head = ArrayPool<byte>.Shared.Rent(HeadLength);
         try
         {
             using var owner = ShareOwner.ForReading(path);
             using var image = SharedFile.Open(path);
-            var head = new byte[HeadLength];
-            return Parse(head.AsSpan(0, RandomAccess.Read(image, head, 0)));
+            return Parse(head.AsSpan(0, RandomAccess.Read(image, head.AsSpan(0, HeadLength), 0)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            return _none;
+            return _unreadable;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(head);
         }
     }
 

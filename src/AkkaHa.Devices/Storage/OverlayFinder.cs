@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
@@ -12,11 +13,15 @@ internal sealed class OverlayFinder(TimeProvider time)
 {
     // Ends a chain of backing files that loops.
     private const int MaxDepth = 32;
+    private const int MaxRemembered = 20_000;
 
     // A node whose storage hangs must still answer a search. The other nodes read the same directory.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly MountThreads _threads = new(concurrentCalls: 2);
+
+    // The files that had no backing file, and when they were last written. A failover asks again and again.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _plain = new(StringComparer.Ordinal);
 
     /// <summary>The newest overlay of each disk that has any.</summary>
     /// <param name="disks">The paths of the disks.</param>
@@ -45,7 +50,7 @@ internal sealed class OverlayFinder(TimeProvider time)
         }
     }
 
-    private static List<KeyValuePair<string, DiskOverlay>> Find(IEnumerable<string> paths, Predicate<string> isKnown)
+    private List<KeyValuePair<string, DiskOverlay>> Find(IEnumerable<string> paths, Predicate<string> isKnown)
     {
         var disks = paths.Select(Disk.At).OfType<Disk>().ToList();
         var byRealPath = disks.ToLookup(disk => disk.RealPath, StringComparer.Ordinal);
@@ -56,10 +61,23 @@ internal sealed class OverlayFinder(TimeProvider time)
         var overlays =
             from directory in directories
             from image in ImagesIn(directory.Key, directory.Min(), isKnown)
+            where MayHaveBacking(image)
             from disk in BackingChain(image.Path, isKnown).SelectMany(backing => byRealPath[backing])
             where image.WrittenAt > disk.WrittenAt
             group image by disk.Path;
         return [.. overlays.Select(all => KeyValuePair.Create(all.Key, all.MaxBy(image => image.WrittenAt)!))];
+    }
+
+    private bool MayHaveBacking(DiskOverlay image)
+    {
+        if (_plain.TryGetValue(image.Path, out var writtenAt) && writtenAt == image.WrittenAt)
+            return false;
+        if (ImageFiles.Of(image.Path) is not { IsRead: true, Backing: null })
+            return true;
+        if (_plain.Count >= MaxRemembered)
+            _plain.Clear();
+        _plain[image.Path] = image.WrittenAt;
+        return false;
     }
 
     private static List<DiskOverlay> ImagesIn(string directory, DateTimeOffset after, Predicate<string> isKnown)

@@ -8,6 +8,7 @@ namespace AkkaHa.Devices.Tests.Storage;
 public sealed class OverlayFinderTests : IDisposable
 {
     private readonly TempFolder _folder = new();
+    private readonly OverlayFinder _finder = new(Real.Time);
 
     public void Dispose() => _folder.Dispose();
 
@@ -48,6 +49,18 @@ public sealed class OverlayFinderTests : IDisposable
         Assert.Null(await FindAsync("disk"));
     }
 
+    [Fact]
+    public async Task A_file_that_was_no_overlay_is_read_again_when_it_has_been_written()
+    {
+        await CreateAsync("disk", minute: 1);
+        await CreateAsync("top", minute: 2);
+        Assert.Null(await FindAsync("disk"));
+
+        await CreateAsync("top", minute: 3, backing: "disk");
+
+        Assert.Equal("top", await FindAsync("disk"));
+    }
+
     private async Task CreateAsync(string name, int minute, string? backing = null)
     {
         string[] below = backing is null ? [] : ["-b", backing, "-F", "qcow2"];
@@ -57,7 +70,7 @@ public sealed class OverlayFinderTests : IDisposable
 
     private async Task<string?> FindAsync(string disk)
     {
-        var found = await new OverlayFinder(Real.Time).FindAsync([_folder[disk]], file => file == _folder["managed"]);
+        var found = await _finder.FindAsync([_folder[disk]], file => file == _folder["managed"]);
         return Path.GetFileName(found.GetValueOrDefault(_folder[disk])?.Path);
     }
 }
