@@ -26,7 +26,11 @@ internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
     private sealed record Instance(GuestTraits Guest, int? Qemu);
 
     /// <summary><c>Opened</c> has the inode of each disk that the process was seen to write.</summary>
-    private sealed record Finding(int? Qemu, ImmutableDictionary<string, ulong?> Opened, ReplacedImage? Replaced);
+    private sealed record Finding(int? Qemu, ImmutableDictionary<string, ulong?> Opened, ReplacedImage? Replaced)
+    {
+        /// <summary>The disks that the guest was then known to have.</summary>
+        public IReadOnlyList<string> Disks { get; init; } = [];
+    }
 
     /// <summary>The disks of a guest's next start. It may have been moved to them live.</summary>
     public Func<ResourceId, IEnumerable<string>> NextDisks { get; set; } = _ => [];
@@ -34,7 +38,7 @@ internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
     /// <summary>The result of the last checks. It does not block.</summary>
     public IEnumerable<(ResourceId Guest, ReplacedImage Image)> Found =>
         from instance in _running.Values
-        let image = FindingOf(instance).Replaced
+        let image = ReplacedOf(instance)
         where image is not null
         orderby instance.Guest.Id
         select (instance.Guest.Id, image);
@@ -68,16 +72,23 @@ internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
     {
         try
         {
-            _findings[instance.Guest.Id] = await _threads.Of("open images", instance.Guest.Disks, pass.AllMounts)
+            var finding = await _threads.Of("open images", instance.Guest.Disks, pass.AllMounts)
                 .RunAsync(() => Inspect(instance, pass), Timeout, time).ConfigureAwait(false);
+            _findings[instance.Guest.Id] = finding with { Disks = instance.Guest.Disks };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {
             // The storage's probe reports that.
         }
 
-        return FindingOf(instance).Replaced;
+        return ReplacedOf(instance);
     }
+
+    // A block copy or commit before the first check looks like a replacement, until the definition has followed it.
+    private ReplacedImage? ReplacedOf(Instance instance) =>
+        FindingOf(instance) is { Replaced: { } image } finding && finding.Disks.SequenceEqual(instance.Guest.Disks)
+            ? image
+            : null;
 
     private Finding FindingOf(Instance instance) =>
         _findings.GetValueOrDefault(instance.Guest.Id) is { } known && known.Qemu == instance.Qemu

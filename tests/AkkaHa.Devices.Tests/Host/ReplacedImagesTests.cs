@@ -97,6 +97,20 @@ public sealed class ReplacedImagesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_finding_ends_at_once_when_the_definition_follows_the_file()
+    {
+        var qemu = await StartQemuAsync();
+        var images = Watch(qemu);
+        await RunAsync("mv disk moved");
+        Assert.NotNull(await images.CheckAsync(Id));
+
+        var moved = new GuestTraits(Id, Guid.Empty, [_folder["moved"]]);
+        images.Note([new("vm-7113", Guid.Empty, 0, RunState.Running)], [new GuestCopy(qemu, moved)], [moved]);
+
+        Assert.Empty(images.Found);
+    }
+
+    [Fact]
     public async Task A_guest_that_is_no_QEMU_is_found_by_its_deleted_disk()
     {
         await RunAsync("echo > disk");
