@@ -30,12 +30,15 @@ internal sealed class LibvirtMigration(
     /// </summary>
     public async Task<LibvirtAnswer<string>> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
-        var described = await libvirt.Within(settings.Timeouts.Spawn).XmlAsync(guest.Uuid, XmlForm.Migratable)
-            .ConfigureAwait(false);
+        var patient = libvirt.Within(settings.Timeouts.Spawn);
+        var described = await patient.XmlAsync(guest.Uuid, XmlForm.Migratable).ConfigureAwait(false);
+        if (described.Problem is not null)
+            return described;
+        var job = await patient.JobAsync(guest.Uuid).ConfigureAwait(false);
         return described with
         {
-            Problem = described.Problem
-                ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None
+            Problem = (job.IsAnswered ? null : job.Problem)
+                ?? (job.Value is not { Exists: false }
                     ? "libvirt has another job on it, such as a migration; "
                         + $"see 'virsh domjobinfo {DomainArgument.ForOperator(guest.Domain, guest.Uuid)}'"
                     : null)
