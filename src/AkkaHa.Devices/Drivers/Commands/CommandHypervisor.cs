@@ -217,7 +217,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
         var states = await Task.WhenAll(_records.All().Select(async record =>
-                (Record: record, (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status)))
+                (Record: record, Status: await ListedStatusAsync(record, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
         var guests = new List<RunningGuest>();
         foreach (var (record, status) in states)
@@ -569,9 +569,18 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         return (status, status is GuestStatus.Unknown or GuestStatus.Failed ? problem : "");
     }
 
+    // Every change of one guest lists all. The monitor polls those that run, and reports their exits.
+    private async Task<GuestStatus> ListedStatusAsync(GuestRecord record, CancellationToken cancellationToken) =>
+        record.HasStarted && SlotOf(record.Definition.Id) is { Runs: true, SeenRunning: { } seen }
+        && seen.Token == record.Token && _time.GetElapsedTime(seen.At) < 2 * _settings.MonitorInterval
+            ? GuestStatus.Running
+            : (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status;
+
     private GuestStatus StatusOf(GuestRecord record, ToolResult? result)
     {
         var status = result is null ? GuestStatus.Unknown : _commands.StatusOf(result);
+        SlotOf(record.Definition.Id).SeenRunning =
+            status == GuestStatus.Running ? new(record.Token, _time.GetTimestamp()) : null;
         if (status != GuestStatus.Unknown)
             SlotOf(record.Definition.Id).WasInstalled = true;
         if (status == GuestStatus.Running && !record.HasStarted)

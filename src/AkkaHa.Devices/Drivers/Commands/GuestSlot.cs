@@ -5,6 +5,9 @@ namespace AkkaHa.Devices.Drivers.Commands;
 /// <summary>How many consecutive status calls gave no usable answer, and the problem of the first.</summary>
 internal sealed record StatusFailures(int Count, string Problem);
 
+/// <summary>The monotonic time at which the instance of a start was reported as running.</summary>
+internal sealed record Sighting(Token Token, long At);
+
 /// <summary>
 /// The driver's state of one guest, with a lock that allows one call at a time. A kill can abort a start in progress.
 /// </summary>
@@ -28,6 +31,9 @@ internal sealed class GuestSlot : IDisposable
         get => _isStuck;
         set => _isStuck = value;
     }
+
+    /// <summary>Null unless the last status call has found it running.</summary>
+    public Sighting? SeenRunning { get; set; }
 
     /// <summary>Null while its status calls succeed.</summary>
     public StatusFailures? Failures { get; set; }

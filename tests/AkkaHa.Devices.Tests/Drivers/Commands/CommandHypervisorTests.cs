@@ -74,6 +74,17 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_listing_does_not_ask_about_a_guest_that_was_just_seen_running()
+    {
+        await _hypervisor.DisposeAsync();
+        _hypervisor = Make(new ExecCommands([_folder["guest"]]), TimeSpan.FromHours(1));
+        await StartAsync();
+        _folder.Write("mute", "");
+
+        Assert.Equal(RunState.Running, Assert.Single(await _hypervisor.ListAsync()).State);
+    }
+
+    [Fact]
     public async Task One_wrong_status_does_not_end_a_guest()
     {
         await StartAsync();
@@ -202,8 +213,16 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         }
     }
 
-    private CommandHypervisor Make(GuestCommands commands) => new(
-        commands, new CommandSettings(_folder["run"]) { SecondDirectory = _folder["boot"], MonitorInterval = TimeSpan.FromMilliseconds(100), KillTimeout = Real.Patience }, Real.Tools, Real.Time);
+    private CommandHypervisor Make(GuestCommands commands, TimeSpan? monitorInterval = null) => new(
+        commands,
+        new CommandSettings(_folder["run"])
+        {
+            SecondDirectory = _folder["boot"],
+            MonitorInterval = monitorInterval ?? TimeSpan.FromMilliseconds(100),
+            KillTimeout = Real.Patience,
+        },
+        Real.Tools,
+        Real.Time);
 
     private async Task<StartOutcome> StartAsync()
     {
