@@ -48,7 +48,8 @@ internal static class DriverSamples
         new ReadinessRequest([Guest]),
         new NodeReadiness(_node, _cannotRun),
         new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),
-        new ResourceQuery(null) { DriverDigest = 5, IncludesAll = true },
+        new ResourceQuery(null) { DriverDigest = 5, IncludesAll = true, KnownIndex = 7 },
+        new ResourceReply([], [], []) { Digest = 5, Index = 9, IsPartial = true },
         new KnownMarks(Guid.AllBitsSet, "vms", [new(_series, 9)], _series),
         new ResourceReply([], [], [])
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Operator;
@@ -15,6 +16,7 @@ internal sealed class CommittedGuests(DriverContext node, bool includesAll = fal
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
 
     private long _digest;
+    private long _index;
 
     public ImmutableList<ResourceRecord> All { get; private set; } = [];
 
@@ -27,12 +29,31 @@ internal sealed class CommittedGuests(DriverContext node, bool includesAll = fal
     {
         try
         {
-            var query = new ResourceQuery(null) { DriverDigest = _digest, IncludesAll = includesAll };
+            var query = new ResourceQuery(null)
+            {
+                DriverDigest = _digest,
+                IncludesAll = includesAll,
+                KnownIndex = _index,
+            };
             var answer = await node.Ask(query, _timeout, stop).ConfigureAwait(false);
             if (answer is not ResourceReply { IsStale: false } reply)
                 return false;
             if (reply.Digest == 0 || reply.Digest != _digest)
-                All = reply.Resources.FindAll(guest => includesAll || guest.Definition.Driver is not null);
+            {
+                var guests = reply.Resources.FindAll(guest => includesAll || guest.Definition.Driver is not null);
+                if (reply.IsPartial)
+                    guests = [.. guests.UnionBy(All, guest => guest.Id).OrderBy(guest => guest.Id)];
+
+                // A partial answer does not name the guests that were removed.
+                if (reply.IsPartial && DefinitionDuties.Digest(guests) != reply.Digest)
+                {
+                    _index = 0;
+                    return await RefreshAsync(stop).ConfigureAwait(false);
+                }
+
+                (All, _index) = (guests, reply.Index);
+            }
+
             (Hosts, _digest) = (reply.Hosts, reply.Digest);
             return true;
         }

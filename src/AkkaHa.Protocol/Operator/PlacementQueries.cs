@@ -18,6 +18,9 @@ internal sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceRe
 
     /// <summary>Whether <see cref="DriverDigest"/> also covers the guests that name no driver.</summary>
     internal bool IncludesAll { get; init; }
+
+    /// <summary>The <see cref="ResourceReply.Index"/> of the guests that the asker has; 0 if it has none.</summary>
+    internal long KnownIndex { get; init; }
 }
 
 /// <summary>The requested resource records, with all groups and affinity rules.</summary>
@@ -29,6 +32,12 @@ internal sealed record ResourceReply(
 
     /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given.</summary>
     public long Digest { get; init; }
+
+    /// <summary>The last entry of the state that the guests are from; 0 if no answer can build on them.</summary>
+    internal long Index { get; init; }
+
+    /// <summary>Whether it has only the guests that changed since <see cref="ResourceQuery.KnownIndex"/>.</summary>
+    internal bool IsPartial { get; init; }
 
     /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>, too.</summary>
     internal ImmutableSortedDictionary<NodeName, HostState> Hosts { get; init; } =

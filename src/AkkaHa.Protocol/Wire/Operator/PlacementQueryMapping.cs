@@ -11,6 +11,7 @@ internal static class PlacementQueryMapping
     public static ResourceQueryPb ToWire(this ResourceQuery query)
     {
         var wire = new ResourceQueryPb { Id = query.Id?.ToString() ?? "", AllGuests = query.IncludesAll };
+        wire.KnownIndex = query.KnownIndex;
         if (query.DriverDigest is { } digest)
             wire.DriverDigest = digest;
         return wire;
@@ -20,11 +21,13 @@ internal static class PlacementQueryMapping
     {
         DriverDigest = wire.HasDriverDigest ? wire.DriverDigest : null,
         IncludesAll = wire.AllGuests,
+        KnownIndex = wire.KnownIndex,
     };
 
     public static ResourceReplyPb ToWire(this ResourceReply reply)
     {
         var wire = new ResourceReplyPb { Stale = reply.IsStale, Digest = reply.Digest };
+        (wire.Index, wire.Partial) = (reply.Index, reply.IsPartial);
         wire.Resources.AddRange(reply.Resources.Select(r => r.ToWire()));
         wire.Groups.AddRange(reply.Groups.Select(g => g.ToWire()));
         wire.Rules.AddRange(reply.Rules.Select(r => r.ToWire()));
@@ -39,6 +42,8 @@ internal static class PlacementQueryMapping
         {
             IsStale = wire.Stale,
             Digest = wire.Digest,
+            Index = wire.Index,
+            IsPartial = wire.Partial,
             Hosts = wire.Hosts.ToImmutableSortedDictionary(h => new NodeName(h.Key), h => (HostState)h.Value),
         };
 
