@@ -208,7 +208,7 @@ internal sealed class CrmActor : TimedActor
         Answer<OptionsQuery>((_, state) => new OptionsReply(state.Options, [.. _autoProtect.Guests.Skipped]));
         Answer<ActivityQuery>((_, state) => _balance.Activity(state));
         Answer<ProtectionQuery>((_, _) => new ProtectionReply([.. _verdicts.OfEachNode(_observer.Current())]));
-        Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
+        Answer<ResourceQuery>(new GuestListings().Answer);
         Answer<ExplainRequest>(
             (m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement, _verdicts));
         Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _verdicts.With(_observer.Current())));
