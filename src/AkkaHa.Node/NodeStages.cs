@@ -214,7 +214,8 @@ internal sealed class NodeStages(
     private async Task<(LeaseGuard Guard, FeederClient? Feeder)> GuardLeaseAsync(Guests guests)
     {
         var (boot, host) = (guests.Boot, guests.Host);
-        var lease = new LeaseFile(RunDirectory, new LeaseCopy(guests.BootDirectory, time));
+        var copy = new LeaseCopy(guests.BootDirectory, time) { FollowsRenewals = !LeaseCopy.IsPreserved(RunDirectory) };
+        var lease = new LeaseFile(RunDirectory, copy);
         var isLeaseFree = lease.Read(boot.Id).LeaseFreeSince is not null;
         var feeder = settings.Self.IsArbiter
             ? null

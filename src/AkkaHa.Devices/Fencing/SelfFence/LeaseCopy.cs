@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
@@ -16,6 +17,16 @@ internal sealed class LeaseCopy(string folder, TimeProvider time)
     private readonly DeviceThread _thread = new("the copy of the lease", abandonedLimit: 1);
 
     internal string DirectoryPath => folder;
+
+    /// <summary>
+    /// Whether it gets every renewal, which wears the disk. That is only needed if a crash empties the run directory.
+    /// </summary>
+    internal bool FollowsRenewals { get; init; } = true;
+
+    /// <summary>Whether the daemon's unit says that it preserves a run directory.</summary>
+    internal static bool IsPreserved(string runDirectory) =>
+        Environment.GetEnvironmentVariable("AKKAHA_PRESERVED_DIRECTORY") is { Length: > 0 } preserved
+        && Mounts.Contains(preserved, runDirectory);
 
     /// <summary>
     /// Starts a write, or skips it if the previous one is still running. The next renewal writes again.

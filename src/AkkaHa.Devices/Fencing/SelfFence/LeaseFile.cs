@@ -57,7 +57,8 @@ internal sealed class LeaseFile(string folder, LeaseCopy? copy = null) : ILeaseF
     public void Write(BootId boot, TimeSpan until, long? leaseFreeSince = null, LeaseGrantor? grantor = null)
     {
         Write(folder, boot, until, leaseFreeSince, grantor);
-        copy?.Begin(to => Write(to, boot, until, leaseFreeSince, grantor));
+        if (copy is { FollowsRenewals: true } || leaseFreeSince is not null)
+            copy?.Begin(to => Write(to, boot, until, leaseFreeSince, grantor));
     }
 
     /// <summary>

@@ -126,6 +126,19 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task With_a_preserved_run_directory_the_disk_gets_a_disarming_but_no_renewal()
+    {
+        var file = new LeaseFile(_folder["run"], new LeaseCopy(_folder["boot"], Real.Time) { FollowsRenewals = false });
+
+        file.Write(_boot.Id, At(1008));
+        file.Write(_boot.Id, At(1009), leaseFreeSince: 7);
+
+        var copied = await Real.EventuallyAsync(
+            () => new LeaseFile(_folder["boot"]).Read(_boot.Id), left => left != default, "the copy");
+        Assert.Equal(new LeaseLeft(At(1009), 7), copied);
+    }
+
+    [Fact]
     public async Task A_lease_is_renewed_though_the_run_directory_takes_no_new_file()
     {
         using var guard = Guard();
