@@ -153,7 +153,8 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         await StartAsync();
         _folder.Write("mute", "");
 
-        Assert.Equal(RunState.Unknown, Assert.Single(await _hypervisor.ListAsync()).State);
+        await Real.EventuallyAsync(
+            async () => Assert.Single(await _hypervisor.ListAsync()).State, s => s == RunState.Unknown, "the next poll");
         Assert.Equal(StopVerdict.Failed, (await _hypervisor.KillAsync(Id)).Verdict);
         Assert.NotNull((await _hypervisor.SpawnPausedAsync(Definition, Real.Token(9))).Guest);
         File.Delete(_folder["mute"]);
