@@ -18,8 +18,9 @@ internal sealed class RecentLog
         }
     }
 
-    /// <summary>Loggers that write to the host's, and here.</summary>
-    public ILoggerFactory Beside(ILoggerFactory loggers, TimeProvider time) => new Factory(this, loggers, time);
+    /// <summary>Loggers that write to the host's, and here. They only count a repeated error.</summary>
+    public ILoggerFactory Beside(ILoggerFactory loggers, TimeProvider time) =>
+        new RepeatedErrors(new Factory(this, loggers, time), time);
 
     private void Add(string line)
     {
