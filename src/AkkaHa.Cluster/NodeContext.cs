@@ -3,6 +3,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Credentials;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
@@ -255,6 +256,9 @@ internal sealed record NodeContext
 
     /// <summary>The limits of the log protocol.</summary>
     public LogSettings Log { get; init; } = LogSettings.Default;
+
+    /// <summary>Null for a journal that has no files.</summary>
+    public IJournalFiles? Journal { get; init; }
 
     /// <summary>This node's values of the settings that must match on all nodes.</summary>
     public Agreement Agreement { get => Reloaded?.Invoke().Agreement ?? field; init; } = Agreement.None;

@@ -63,7 +63,10 @@ internal sealed class NodeProps(NodeContext context)
     public Props Replica(IActorRef grants)
     {
         var onCommitted = context.PowerOwners.Follow + context.OnCommitted;
-        return Props.Create(() => new ReplicaActor(_node, context.Log, _guard, onCommitted, grants));
+        var (files, reports) = (context.Journal, new DamageReports(context.Self, context.Concerns));
+        return Props.CreateBy(new ReplicaProducer(() => files?.Damage is { } damage
+            ? new DamagedReplicaActor(_node, context.Log, files, damage, reports, grants)
+            : new ReplicaActor(_node, context.Log, _guard, onCommitted, grants, files, reports)));
     }
 
     public Props Grants() => Props.Create(() => new GrantActor(_node, context.Lease, _guard));

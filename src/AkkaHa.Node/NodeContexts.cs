@@ -105,7 +105,11 @@ internal static class NodeContexts
                 JoinGrace = ResolverSettings.JoinGraceFor(timing.SilentGrace),
             },
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },
-            Log = LogSettings.Default with { HeartbeatInterval = LogHeartbeat(timing.AuthorityTtl) },
+            Log = LogSettings.Default with
+            {
+                HeartbeatInterval = LogHeartbeat(timing.AuthorityTtl),
+                CheckEvery = TimeSpan.FromHours(1),
+            },
         };
     }
 

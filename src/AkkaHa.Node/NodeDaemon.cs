@@ -2,7 +2,6 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
-using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Supervision;
 using AkkaHa.Core.State;
@@ -13,7 +12,6 @@ using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
-using AkkaHa.Node.State;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
@@ -34,9 +32,6 @@ internal sealed class NodeDaemon
     private readonly TimeProvider _time;
     private readonly ILogger _log = NodeLog.StandardError;
     private readonly ActorSystemSetup _logging = ActorSystemSetup.Create(QuietRemoting.Setup);
-
-    // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
-    private readonly Lazy<DataOptionsSetup> _journal;
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeStages? _stages;
 
@@ -46,7 +41,6 @@ internal sealed class NodeDaemon
         _initial = settings;
         _devices = devices;
         _time = time;
-        _journal = new(() => StateJournal.Setup(StateStore.JournalIn(settings.DataDirectory)));
     }
 
     /// <summary>Creates a node that logs to its host's loggers instead of the console.</summary>
@@ -118,7 +112,7 @@ internal sealed class NodeDaemon
         {
             var bootstrap = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(Settings));
             var setup = _logging.And(bootstrap).And(new NodeSetup(context)).And(new AccessListSetup(Gateway.Access));
-            system = ActorSystem.Create(AkkaConfiguration.SystemName, setup.And(_journal.Value));
+            system = ActorSystem.Create(AkkaConfiguration.SystemName, setup.And(_stages!.Journal.Setup));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

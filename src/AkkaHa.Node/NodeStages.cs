@@ -67,6 +67,8 @@ internal sealed class NodeStages(
     /// <summary>Ends soon after the node is told to stop.</summary>
     public Task Background => Task.WhenAll(_background);
 
+    public JournalFiles Journal { get; } = new(StateStore.JournalIn(settings.DataDirectory), warn);
+
     private string RunDirectory => settings.Hypervisor.RunDirectory;
 
     // The last host of a cluster has no quorum to which it could announce its shutdown.
@@ -74,6 +76,9 @@ internal sealed class NodeStages(
 
     public async Task<DaemonConfigHost> BuildAsync(HostUninstall uninstall)
     {
+        // Before their owners rewrite them.
+        foreach (var file in DamagedFiles.Find(settings.DataDirectory))
+            ReportDamage($"{file} does not match its checksum, so its content is ignored");
         var credentials = Secure();
         // First, because probe replies show the other nodes that a crashed daemon is back and need not be fenced.
         await ProbeNetworkAsync().ConfigureAwait(false);
@@ -147,7 +152,8 @@ internal sealed class NodeStages(
     {
         _ = JournalWarmUp.Start();
         var journal = StateStore.JournalIn(settings.DataDirectory);
-        if (StateFile.EnableWriteAheadLog(journal) is { } problem)
+        _context.Add(context => context with { Journal = Journal });
+        if (Journal.Open() is { } problem)
             warn(
                 $"{journal} has no write-ahead log, so a power failure can lose the latest writes of "
                 + $"{settings.Node}. Fix the cause and restart the daemon: {problem}");
@@ -361,7 +367,10 @@ internal sealed class NodeStages(
 
     private void ServeHost(Guests guests)
     {
-        var events = new SqliteEventStore(DataFile("events.db"), settings.EventRetention, time);
+        var events = new SqliteEventStore(DataFile("events.db"), settings.EventRetention, time)
+        {
+            OnDamage = ReportDamage,
+        };
         var jobs = new HostJobs(() => settings.Maintenance, guests.BootDirectory, DataFile("maintenance.log"), time);
         var shutdown =
             new ShutdownHost(() => settings.Maintenance, Path.Combine(guests.BootDirectory, "shutdown"), devices.Tools);
@@ -429,6 +438,19 @@ internal sealed class NodeStages(
                 _ => credentials?.AnswerAsync(request) ?? throw new InvalidOperationException("akkaha.tls is not set."),
             },
         });
+    }
+
+    private void ReportDamage(string damage)
+    {
+        var text = $"{settings.Node}: {damage}. Check its disk";
+        warn(text);
+        _ = RecordAsync();
+
+        async Task RecordAsync()
+        {
+            await gateway.OpenAsync(stop).ConfigureAwait(false);
+            gateway.Record(new(EventKinds.StateDamaged, settings.Node.Value, text));
+        }
     }
 
     private T Own<T>(T device)

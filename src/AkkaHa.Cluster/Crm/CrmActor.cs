@@ -50,6 +50,7 @@ internal sealed class CrmActor : TimedActor
     private readonly FenceConfirmations _confirmations;
     private readonly PowerProbes _power;
     private readonly PanicWatch _panics;
+    private readonly StateChecks _states;
     private readonly VoterChanges _voters;
     private readonly RosterChanges _roster;
     private readonly CredentialEffects _credentials;
@@ -81,11 +82,12 @@ internal sealed class CrmActor : TimedActor
             Clock = () => _observer!.Clock.Read(crm.HostClock, crm.Now),
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
-        _voters = new VoterChanges(crm, _log, _observer);
+        _states = new StateChecks(crm, _log, _observer);
+        _voters = new VoterChanges(crm, _log, _observer, _states);
         _verdicts = new VerdictSource(crm, _log, _voters, fencing);
         _problems = new ProblemMonitor(crm, _log, _observer, _verdicts, status.Concerns, Status);
         _events = new CrmEvents(crm, _log, _observer, _problems, devices);
-        _orders = new LrmOrders(crm, _log, _observer);
+        _orders = new LrmOrders(crm, _log, _observer, _states);
         _fencing = new FenceOperations(crm, _log, fencing, devices);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
         _power = new PowerProbes(crm, _log, _observer, fencing);
@@ -108,6 +110,7 @@ internal sealed class CrmActor : TimedActor
         Receive<AdvanceDue>(_ => Advance());
         Receive<ReplicaStatus>(m => _log.OnReplicaStatus(m, _view.Reachable));
         Receive<ReplicaReply>(OnReply);
+        Receive<StateCompared>(OnCompared);
         ReceiveObservations();
         ReceiveCommands(new CommandIntake(crm, _log, _observer, storages, _follow, Advance));
         ReceiveQueries();
@@ -253,6 +256,7 @@ internal sealed class CrmActor : TimedActor
         _tickAt = null;
         _observer.Observed = Observed.LookAgain(_settings(), Now);
         _log.OnTick(_view.Reachable);
+        _states.AskVoters();
         _voters.OnTick();
         _roster.OnTick();
         if (_log.IsLeading)
@@ -282,10 +286,18 @@ internal sealed class CrmActor : TimedActor
             Advance();
     }
 
+    private void OnCompared(StateCompared reply)
+    {
+        _states.OnCompared(reply);
+        if (_orders.IsWithholding && _log.HasAuthority)
+            _orders.SendOrders(_observer.Current());
+    }
+
     private void OnElected()
     {
         _observer.Observed = Observed.AsLeader(Now);
         _observer.Clock = _status.Concerns?.Clocks.Inherited(Now) ?? new();
+        _states.OnElected();
         _events.OnElected();
         _problems.OnElected();
         _orders.OnElected();
@@ -358,7 +370,8 @@ internal sealed class CrmActor : TimedActor
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
-        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems, .. _follow?.Problems ?? []]);
+        status = status.WithFindings(
+            [.. status.Findings, .. _states.Problems, .. _autoProtect.Guests.Problems, .. _follow?.Problems ?? []]);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -207,7 +207,7 @@ internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef rep
         OnElected();
     }
 
-    private void StepDown(DeposedReason reason)
+    public void StepDown(DeposedReason reason)
     {
         _logger.Warning("{0}: the CRM of epoch {1} has stepped down: {2}", _node.Self, Epoch, reason.Describe());
         crm.Record(EventKinds.CrmDeposed, _node.Self.Value, reason.Describe(), Epoch);

@@ -7,12 +7,15 @@ using AkkaHa.Protocol.Lrm;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Sends the LRMs the orders that follow from the committed state, and retries until they reply.</summary>
-internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer)
+internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer, StateChecks states)
 {
     private readonly SentOrders _orders = new(crm.Node.Times.OrderRetry);
     private readonly SentSearches _searches = new(crm.Node.Times.OrderRetry);
     private readonly SentChecks _checks = new();
     private readonly FreezePermits _permits = new();
+
+    /// <summary>Whether an order waits for the voters to confirm its guest's record.</summary>
+    public bool IsWithholding { get; private set; }
 
     public void OnElected()
     {
@@ -35,7 +38,9 @@ internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer
             crm.TellLrm(node, request with { AuditRound = audited.Contains(node) ? auditor.Round : null });
         foreach (var permit in _permits.Due(committed, observed))
             crm.TellLrm(permit.Session.Node, permit);
-        foreach (var order in _orders.Due(Orders.Outstanding(committed, observed), observed.Now))
+        var outstanding = Orders.Outstanding(committed, observed).ToLookup(states.Allows);
+        IsWithholding = outstanding[false].Any();
+        foreach (var order in _orders.Due(outstanding[true], observed.Now))
             crm.TellLrm(order.Session.Node, order with { Epoch = log.Epoch });
     }
 

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Adds, removes and repairs voters, and compacts the leader's log.</summary>
-internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver observer)
+internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver observer, StateChecks checks)
 {
     private const long GenesisIndex = 0;
 
@@ -22,6 +22,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
 
     public ImmutableSortedSet<NodeName> Silent => log.IsLeading
         ? log.Leader!.Silent(observer.Observed.ReachedSince, crm.Now, SilentVotes.LimitFor(crm.Node.Times.AuthorityTtl))
+            .Union(log.Leader.Damaged(crm.Now, SilentVotes.Limit))
             .Union(SilentVotes.Unwritable(
                 observer.Observed.Reports, log.Leader.Voters.Keys.Intersect(observer.Observed.Reached)))
         : [];
@@ -120,6 +121,8 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
         _lastUpkeep = crm.Now;
         if (VoterUpkeep.ShouldCompact(log.Leader!, log.Settings))
             log.Feed(new Compact(log.Leader!.CommitIndex, log.Committed));
+        if (!checks.IsConfirmed)
+            return;
         foreach (var repair in VoterUpkeep.Next(log.Leader!, crm.Now))
         {
             switch (repair)

@@ -27,6 +27,9 @@ internal sealed class Concerns(Func<IReadOnlyList<string>> look)
     /// <summary>Where the configuration has drifted.</summary>
     internal ImmutableList<string> OfConfig { get; set; } = [];
 
+    /// <summary>Describes the damage of this node's replica; null if it has none.</summary>
+    internal string? OfJournal { get; set; }
+
     internal ImmutableList<Problem> OfDevices { get; set; } = [];
 
     /// <inheritdoc cref="NodeReport.FenceTestAge" />
@@ -75,7 +78,7 @@ internal sealed class Concerns(Func<IReadOnlyList<string>> look)
         [
             .. As(ProblemKinds.Certificate, _now), .. OfDevices, .. OfHost(), .. As(ProblemKinds.Other, OfGuests()),
             .. As(ProblemKinds.StartGuard, OfGuard()), .. As(ProblemKinds.ConfigDrift, OfConfig),
-            .. Clocks.Problems(self),
+            .. Clocks.Problems(self), .. As(ProblemKinds.StateDamaged, OfJournal is { } damage ? [damage] : []),
         ];
     }
 }

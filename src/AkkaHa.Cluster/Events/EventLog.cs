@@ -114,15 +114,14 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
         Receive<Restored>(m =>
         {
             _events = [.. m.OwnAndCopies[0].Select(e => ToRecord(e, _self))];
-            _sequence = _events.LastOrDefault()?.Sequence ?? 0;
+            _sequence = store.HasLostEvents ? UnusedSequence : _events.LastOrDefault()?.Sequence ?? 0;
             foreach (var copy in m.OwnAndCopies[1])
                 _copies.Add(ToRecord(copy, copy.Origin));
             Begin();
         });
         Receive<NotRestored>(m =>
         {
-            // Derive the sequence number from the clock, so that no stored event is overwritten.
-            _sequence = Context.System.Scheduler.Now.ToUnixTimeMilliseconds() * 1000;
+            _sequence = UnusedSequence;
             _log.Warning("{0}: the event store cannot be read ({1}); older events are not shown", _self, m.Cause.Message);
             Begin();
         });
@@ -130,6 +129,9 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
     }
 
     public IStash Stash { get; set; } = null!;
+
+    // Derived from the clock, so that no stored event is overwritten.
+    private static long UnusedSequence => Context.System.Scheduler.Now.ToUnixTimeMilliseconds() * 1000;
 
     protected override void PreStart()
     {

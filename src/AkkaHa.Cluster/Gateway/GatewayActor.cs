@@ -290,6 +290,7 @@ internal sealed class GatewayActor : ReceiveActor
         string?[] advice =
         [
             VoteProblems.WithoutHosts(bootstrap.Electorate.Voters, bootstrap.Reachable, _node.Arbiters)
+            ?? (replica.Learns == LearnerReason.Damaged ? DamageTexts.WayOut(_node.Self, bootstrap.Reachable) : null)
             ?? VoteProblems.WayOut(
                 _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
                 bootstrap.Reachable, bootstrap.Voteless, _node.Voters),

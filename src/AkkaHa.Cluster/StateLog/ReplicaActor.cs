@@ -7,6 +7,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.StateLog;
 
 namespace AkkaHa.Cluster.StateLog;
 
@@ -16,6 +17,10 @@ namespace AkkaHa.Cluster.StateLog;
 /// </summary>
 internal sealed class ReplicaActor : ReceivePersistentActor
 {
+    private sealed record CheckDue : INoSerializationVerificationNeeded;
+
+    private sealed record Checked : INoSerializationVerificationNeeded;
+
     public const string Id = "akkaha-statelog";
 
     private readonly LocalNode _node;
@@ -23,6 +28,8 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private readonly ILeaseGuard _guard;
     private readonly Action<ClusterState> _onCommitted;
     private readonly IActorRef _grants;
+    private readonly IJournalFiles? _files;
+    private readonly DamageReports _reports;
     private readonly List<JournalEvent> _journal = [];
     private readonly List<IActorRef> _askers = [];
     private Replica _replica;
@@ -30,11 +37,14 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private LeaseRoster? _leaseRoster;
     private long _sinceImage;
     private bool _isSavingImage;
+    private ICancelable? _checks;
 
     /// <summary><paramref name="grants"/> is notified of denials before the replica acknowledges them.</summary>
     public ReplicaActor(
-        LocalNode node, LogSettings settings, ILeaseGuard guard, Action<ClusterState> onCommitted, IActorRef grants)
+        LocalNode node, LogSettings settings, ILeaseGuard guard, Action<ClusterState> onCommitted, IActorRef grants,
+        IJournalFiles? files, DamageReports reports)
     {
+        (_files, _reports) = (files, reports);
         (_node, _settings, _guard, _onCommitted, _grants) = (node, settings, guard, onCommitted, grants);
         _replica = Replica.Recover(node.Self, settings, []);
         Recover<SnapshotOffer>(offer => _journal.AddRange(((ReplicaImage)offer.Snapshot).Events));
@@ -55,6 +65,9 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             SaveImage();
         });
         Command<ResetReplica>(OnReset);
+        Command<CompareState>(Compare);
+        Command<CheckDue>(_ => { files!.CheckAsync().PipeTo(Self, Self, () => new Checked(), _ => new Checked()); });
+        Command<Checked>(_ => RewriteIfDamaged());
         Command<SaveSnapshotSuccess>(saved =>
         {
             _isSavingImage = false;
@@ -80,11 +93,12 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             "{0}: old snapshots of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteSnapshotsSuccess>(_ => { });
-        Command<ReplicaConfigurationRequest>(_ => Sender.Tell(CurrentConfiguration()));
+        Command<ReplicaConfigurationRequest>(_ => Sender.Tell(ReplicaConfiguration.Of(_replica)));
     }
 
     protected override void PostStop()
     {
+        _checks?.Cancel();
         // The vote of a stopped replica must not be counted.
         Context.System.EventStream.Publish(
             new ReplicaConfiguration(_replica.Configuration, IsSound: false) { Committed = _replica.Committed });
@@ -93,17 +107,77 @@ internal sealed class ReplicaActor : ReceivePersistentActor
 
     public override string PersistenceId => Id;
 
+    protected override void OnRecoveryFailure(Exception reason, object? message = null)
+    {
+        _ = _files?.CheckAsync();
+        base.OnRecoveryFailure(reason, message!);
+    }
+
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
+    {
+        _ = _files?.RepairAsync(new(_replica.Condense()), LastSequenceNr);
+        base.OnPersistFailure(cause, @event, sequenceNr);
+    }
+
     private void Start()
     {
+        if ((_files?.Damage ?? Replay()) is { } damage)
+        {
+            _files?.Damage = damage;
+            Log.Warning("{0}: the state log's journal is damaged: {1}", _node.Self, damage);
+            Context.Stop(Self);
+            return;
+        }
+
+        var scheduler = Context.System.Scheduler;
+        if (_files is not null && _settings.CheckEvery is { } every)
+            _checks = scheduler.ScheduleTellRepeatedlyCancelable(every, every, Self, new CheckDue(), Self);
+        Take(_replica.Start(_node.NewUuid()));
+    }
+
+    /// <summary>Returns why the journal's events make no replica; null if they do.</summary>
+    private string? Replay()
+    {
         if (Replica.IsCutOff(_journal))
-            throw new InvalidOperationException(
-                $"{_node.Self}: the state log's journal is incomplete: its first entries and their snapshot are "
-                + "missing. Restore a backup, or remove the journal; the node then gets its vote back.");
+            return "its first entries and their snapshot are missing";
+        try
+        {
+            var replica = Replica.Recover(_node.Self, _settings, _journal);
+            (_state, _replica) = (_state.Follow(replica.Log, replica.CommitIndex), replica);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return $"its records contradict each other ({e.Message})";
+        }
+
         _sinceImage = _journal.Count;
-        _replica = Replica.Recover(_node.Self, _settings, _journal);
         _journal.Clear();
         _journal.TrimExcess();
-        Take(_replica.Start(_node.NewUuid()));
+        return null;
+    }
+
+    // The replica in memory is older than the damage, so it has forgotten nothing and keeps its vote.
+    private void RewriteIfDamaged()
+    {
+        if (_files!.Damage is not { } damage)
+            return;
+        _reports.Record(Context, DamageTexts.Rewritten(_node.Self, damage));
+        RestartFrom(_replica);
+    }
+
+    private void RestartFrom(Replica replica)
+    {
+        _ = _files!.ReplaceAsync(new(replica.Condense()), LastSequenceNr);
+        Context.Stop(Self);
+    }
+
+    private void Compare(CompareState request)
+    {
+        var index = request.Entry.Index;
+        if (_replica.Log.EpochAt(index) != request.Entry.Epoch || _state.At(index) is not { } state)
+            return;
+        var header = new ReplyHeader(_node.Self, _replica.Id, _replica.StartCounter, request.Epoch);
+        Sender.Tell(new StateCompared(header, index, request.DifferencesOf(StateDigests.Of(state))));
     }
 
     /// <summary>Applies a step only once its events are durable. Commands that arrive meanwhile wait.</summary>
@@ -126,9 +200,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
 
     private void Finish(ReplicaStep step, IActorRef sender)
     {
-        var (before, knownBefore) = (_replica, CurrentConfiguration());
+        var (before, knownBefore) = (_replica, ReplicaConfiguration.Of(_replica));
         _replica = step.Next;
-        if (CurrentConfiguration() is var known && known != knownBefore)
+        _reports.Follow(Context, _replica.Damage);
+        if (ReplicaConfiguration.Of(_replica) is var known && known != knownBefore)
             Context.System.EventStream.Publish(known);
         if (LeaseRoster.MayChange(before, step))
             SendLeaseRoster();
@@ -168,7 +243,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             _node.Self,
             _replica.Id,
             request.Header.Epoch);
-        Take(step);
+        if (_replica.Damage is null || _files is null)
+            Take(step);
+        else
+            RestartFrom(step.Next);
     }
 
     /// <summary>
@@ -181,12 +259,6 @@ internal sealed class ReplicaActor : ReceivePersistentActor
                 _node.Self, _replica.Id, _replica.StartCounter, _replica.Configuration?.ClusterId ?? Guid.Empty));
         _askers.Clear();
     }
-
-    private ReplicaConfiguration CurrentConfiguration() => new(_replica.Configuration, _replica.IsSound)
-    {
-        Committed = _replica.Committed,
-        Replica = _replica.Candidate,
-    };
 
     private void SendLeaseRoster()
     {

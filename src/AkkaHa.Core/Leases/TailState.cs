@@ -25,6 +25,10 @@ internal sealed record TailState
     // The state after each uncommitted entry.
     private ImmutableList<(Epoch Epoch, ClusterState State)> Uncommitted { get; init; } = [];
 
+    /// <summary>The state after an entry; null if that is missing, or older than the last committed one.</summary>
+    public ClusterState? At(long index) =>
+        Committed.AppliedIndex == index ? Committed : Uncommitted.Find(s => s.State.AppliedIndex == index).State;
+
     /// <summary>Catches up with a replica's current log.</summary>
     public TailState Follow(EntryLog log, long commitIndex)
     {

@@ -58,4 +58,7 @@ internal sealed record ReplicaDemoted(Acknowledgement Remembered) : JournalEvent
 {
     /// <inheritdoc cref="Replica.Disarms" />
     public bool Disarms { get; init; }
+
+    /// <inheritdoc cref="Replica.Damage" />
+    public string? Damage { get; init; }
 }

@@ -131,6 +131,17 @@ internal sealed class Leader
                 && new[] { reached, voter.Since, voter.HeardAt ?? reached }.Max() is var last && now - last >= limit
             select voter.Voter.Node];
 
+    /// <summary>The voters that have been waiting for this long to have their damaged journals replaced.</summary>
+    public IEnumerable<NodeName> Damaged(TimeSpan now, TimeSpan limit) =>
+        from voter in Voters.Values
+        where voter.Learner?.Reason == LearnerReason.Damaged && now - voter.Since >= limit
+        select voter.Voter.Node;
+
+    /// <summary>Whether a voter's replica has replied a moment ago, or is too new to have.</summary>
+    public bool IsResponsive(NodeName node, TimeSpan now) =>
+        Voters.TryGetValue(node, out var voter)
+        && now - (voter.HeardAt ?? voter.Since) <= _role.Options.Settings.RetryAfterMax;
+
     /// <summary>Why a voter change would be refused now; null if it would be accepted.</summary>
     public string? Refusal(SetConfiguration change, TimeSpan now) => RefuseProposal([change], now);
 

@@ -60,11 +60,15 @@ internal abstract record DeposedReason
     /// <summary>A voter knows a configuration that this leader never wrote.</summary>
     public sealed record NewerConfiguration(NodeName Voter, Configuration Configuration) : DeposedReason;
 
+    /// <summary>It has adopted the log of a damaged replica.</summary>
+    public sealed record DamagedState : DeposedReason;
+
     /// <summary>The reason as a sentence.</summary>
     public string Describe() => this switch
     {
         HigherEpoch h => $"{h.Voter} promised epoch {h.Promised} to another CRM",
         NewerConfiguration n => $"{n.Voter} knows the newer configuration {n.Configuration.Describe()}",
+        DamagedState => "its state differs from that of a majority of the voters",
         _ => throw new InvariantViolation($"{GetType().Name} is no known reason to be deposed."),
     };
 }

@@ -22,6 +22,9 @@ internal sealed record LogSettings(
     /// <summary>The number of entries after which replicas take a snapshot and the leader compacts its log.</summary>
     public int SnapshotEvery { get; init; } = 4096;
 
+    /// <summary>How often journals are checked for damage, and states compared; null for never.</summary>
+    public TimeSpan? CheckEvery { get; init; }
+
     /// <summary>The defaults; the round interval is a quarter of the default <c>authority-ttl</c>.</summary>
     public static LogSettings Default { get; } = new(
         MaxEntriesPerMessage: 2048,

@@ -20,6 +20,7 @@ internal sealed partial record Replica
             Fetch r => OnFetch(r),
             InstallSnapshot r => OnInstallSnapshot(r),
             RolledBackNotice r => OnRolledBackNotice(r),
+            DamageNotice r => OnDamageNotice(r),
             _ => throw new InvariantViolation($"{request.GetType().Name} is no known request to a replica."),
         };
     }
@@ -27,6 +28,8 @@ internal sealed partial record Replica
     private Refusal? Refuse(ReplicaRequest request)
     {
         var header = request.Header;
+        if (Damage is not null)
+            return new Refusal.NotAVoter(LearnerReason.Damaged);
         if (header.Configuration < KnownConfiguration && !MayReplaceKnownConfiguration(request))
             return new Refusal.KnowsNewer(Configuration!);
         var genesisRound = header.Addressee is null && header.Configuration == ConfigurationVersion.None && Log.IsEmpty;
@@ -145,6 +148,9 @@ internal sealed partial record Replica
             ? Done([new ReplicaDemoted(request.Remembered)], [])
             : Done([], []);
     }
+
+    private ReplicaStep OnDamageNotice(DamageNotice request) =>
+        Done([new ReplicaDemoted(new(Id, AcceptedEpoch, Log.LastIndex)) { Damage = request.Damage }], []);
 
     // Committed entries are the same in every log, so they need no comparison.
     private bool AgreesAt(long index, Epoch epoch) => index <= CommitIndex || Log.EpochAt(index) == epoch;

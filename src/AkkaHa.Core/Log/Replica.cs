@@ -49,6 +49,9 @@ internal sealed partial record Replica
     /// </summary>
     public Acknowledgement? Forgot { get; private init; }
 
+    /// <summary>Why its journal cannot be trusted, if so. It is then a learner until <see cref="Reset"/>.</summary>
+    public string? Damage { get; private init; }
+
     /// <summary>The generation from which an operator lets the replica vote despite a rollback, if any.</summary>
     public long? PardonedFrom { get; private init; }
 
@@ -100,7 +103,8 @@ internal sealed partial record Replica
     /// Why the replica knows itself to be a learner; null if it has a vote, or is empty and cannot tell yet.
     /// </summary>
     public LearnerReason? Learns =>
-        IsRolledBackIn(KnownConfiguration.Generation) ? LearnerReason.RolledBack
+        Damage is not null ? LearnerReason.Damaged
+        : IsRolledBackIn(KnownConfiguration.Generation) ? LearnerReason.RolledBack
         : Configuration is null ? null
         : WhyLearner(Configuration.VoterOn(Node), KnownConfiguration.Generation);
 
@@ -109,6 +113,13 @@ internal sealed partial record Replica
     /// <summary>Replays a journal. The resulting replica is not started yet.</summary>
     public static Replica Recover(NodeName node, LogSettings settings, IEnumerable<JournalEvent> events) =>
         events.Aggregate(new Replica(node, settings), (replica, e) => replica.Apply(e));
+
+    /// <summary>
+    /// Stands in for a replica whose journal cannot be read. It refuses all requests. Unlike an empty replica, it takes
+    /// no part in a genesis either: if all journals are damaged, an empty cluster must not replace theirs.
+    /// </summary>
+    public static Replica Damaged(NodeName node, LogSettings settings, Guid id, string damage) =>
+        new(node, settings) { Id = id, IsStarted = true, Damage = damage };
 
     /// <summary>
     /// Counts the start, and creates the replica if its journal was empty. Must precede all requests.
@@ -146,7 +157,8 @@ internal sealed partial record Replica
         // This node is joining the newer generation. If it were isolated again, it could form this journal's cluster
         // beside that one, so it loses its vote. Active nodes are exempt: one host with a foreign journal must not cost
         // all others their votes.
-        if (!isOurs && wasOff && committed.Generation > KnownConfiguration.Generation && Learns != LearnerReason.RolledBack)
+        var isDemoted = Learns?.NeedsReset() == true;
+        if (!isOurs && wasOff && committed.Generation > KnownConfiguration.Generation && !isDemoted)
             return Done([new ReplicaDemoted(new Acknowledgement(Id, AcceptedEpoch, Log.LastIndex))], []);
         return isOurs && !Log.Knows(committed) && !(Heard?.Version >= committed.Version)
             ? Done([new ConfigurationHeard(committed)], [])
@@ -160,9 +172,17 @@ internal sealed partial record Replica
     /// </summary>
     public ReplicaStep Reset(ResetReplica request, Guid newReplica) =>
         request.Replica == Id && request.Header.Epoch >= PromisedEpoch
+        // An empty replica that knows no voters could join in a genesis.
+        && (Damage is null || Committed is not null)
         && (Learns?.NeedsReset() == true
             || Configuration?.IsCopy(Node, Id) == true
             || IsOfNewerGeneration(request.Header))
+            ? Done([new ReplicaCreated(newReplica), new ReplicaStarted(1)], [])
+            : Done([], []);
+
+    /// <summary>Empties a damaged replica on a node without a vote, which no leader would address.</summary>
+    public ReplicaStep ResetIfUnnamed(Guid newReplica) =>
+        Damage is not null && Committed is { } voters && voters.VoterOn(Node) is null
             ? Done([new ReplicaCreated(newReplica), new ReplicaStarted(1)], [])
             : Done([], []);
 
@@ -195,7 +215,7 @@ internal sealed partial record Replica
         if (AcceptedEpoch > Epoch.None)
             events.Add(new EntriesAppended(AcceptedEpoch, [.. Log.Entries], CommitIndex, Remembered));
         if (Forgot is { } forgotten)
-            events.Add(new ReplicaDemoted(forgotten) { Disarms = Disarms });
+            events.Add(new ReplicaDemoted(forgotten) { Disarms = Disarms, Damage = Damage });
         if (PardonedFrom is { } generation)
             events.Add(new ReplicaPardoned(generation));
         return events.ToImmutable();
@@ -224,7 +244,13 @@ internal sealed partial record Replica
             CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index),
         },
         ConfigurationHeard e => this with { Heard = e.Configuration },
-        ReplicaDemoted e => this with { Forgot = e.Remembered, PardonedFrom = null, Disarms = Disarms || e.Disarms },
+        ReplicaDemoted e => this with
+        {
+            Forgot = e.Remembered,
+            PardonedFrom = null,
+            Disarms = Disarms || e.Disarms,
+            Damage = e.Damage,
+        },
         ReplicaPardoned e => this with { PardonedFrom = e.Generation },
         _ => throw new InvariantViolation($"{journalEvent.GetType().Name} is no known event of a replica's journal."),
     };

@@ -102,13 +102,17 @@ internal enum LearnerReason
     /// An operator forced a newer generation without it, and it holds committed entries which that generation lacks.
     /// </summary>
     OlderGeneration,
+
+    /// <summary>Its journal is damaged, or its state differs from a majority's.</summary>
+    Damaged,
 }
 
 /// <summary>Extension methods for <see cref="LearnerReason"/>.</summary>
 internal static class LearnerReasons
 {
     /// <summary>Whether the replica's data is unusable, so that it must be reset and get a new UUID.</summary>
-    public static bool NeedsReset(this LearnerReason reason) => reason is LearnerReason.RolledBack or LearnerReason.OlderGeneration;
+    public static bool NeedsReset(this LearnerReason reason) =>
+        reason is LearnerReason.RolledBack or LearnerReason.OlderGeneration or LearnerReason.Damaged;
 
     /// <summary>The reason as a phrase.</summary>
     public static string Describe(this LearnerReason reason) => reason switch
@@ -117,6 +121,7 @@ internal static class LearnerReasons
         LearnerReason.OtherReplica => "the configuration names another replica (this one came back empty)",
         LearnerReason.RolledBack => "its disk was rolled back to an old state",
         LearnerReason.OlderGeneration => "it belongs to an older generation, and its log has diverged",
+        LearnerReason.Damaged => "its journal is damaged",
         _ => throw new InvariantViolation($"{reason} is no known reason to learn only."),
     };
 }

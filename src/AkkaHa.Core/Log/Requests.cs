@@ -46,6 +46,9 @@ internal sealed record InstallSnapshot(RequestHeader Header, LogSnapshot Snapsho
 /// <summary>Notifies a replica that it holds less than it acknowledged: it was rolled back and must not vote.</summary>
 internal sealed record RolledBackNotice(RequestHeader Header, Acknowledgement Remembered) : ReplicaRequest(Header);
 
+/// <summary>Notifies a replica that a majority has another state than it, so that it must not vote.</summary>
+internal sealed record DamageNotice(RequestHeader Header, string Damage) : ReplicaRequest(Header);
+
 /// <summary>
 /// Orders a replica that must not vote to restart empty with a new UUID, so that it can regain its vote.
 /// </summary>

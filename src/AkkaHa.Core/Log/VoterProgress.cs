@@ -28,17 +28,23 @@ internal sealed record VoterProgress(Voter Voter, long Next)
     /// <summary>When it was last sent entries or a probe; null for never.</summary>
     public TimeSpan? SentAt { get; init; }
 
-    /// <summary>When the leader began to track it.</summary>
+    /// <summary>When the leader began to track it, or found it to be a learner.</summary>
     public TimeSpan Since { get; init; }
 
     /// <summary>When it last replied; null if it has not in this epoch.</summary>
     public TimeSpan? HeardAt { get; init; }
+
+    /// <summary>The start counter in its last reply.</summary>
+    public long StartCounter { get; init; }
 
     /// <summary>How long to wait for its answer before sending again.</summary>
     public TimeSpan RetryAfter { get; init; }
 
     /// <summary>Set if it is a learner, whose replies count for neither commits nor rounds.</summary>
     public LearnerFound? Learner { get; init; }
+
+    /// <summary>Whether a reply is from this voter's replica, since its last start.</summary>
+    public bool IsFrom(ReplyHeader reply) => reply.Replica == Voter.Replica && reply.StartCounter >= StartCounter;
 
     /// <summary>The progress as a phrase.</summary>
     public string Describe() => Learner is { } learner

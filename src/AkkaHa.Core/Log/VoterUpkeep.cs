@@ -20,6 +20,9 @@ internal abstract record VoterRepair
 /// <summary>Restores the votes of nodes whose replica was lost, one at a time, while a majority is healthy.</summary>
 internal static class VoterUpkeep
 {
+    // Stands for the UUID that a replica gets when it is reset.
+    private static readonly Guid Placeholder = Guid.AllBitsSet;
+
     /// <summary>Resets all unusable replicas, and gives one of the other learners its node's vote.</summary>
     public static IEnumerable<VoterRepair> Next(Leader leader, TimeSpan now)
     {
@@ -31,7 +34,8 @@ internal static class VoterUpkeep
                        let change = With(configuration, new Voter(learner.Node, learner.Replica, learner.StartCounter))
                        where leader.Refusal(change, now) is null
                        select new VoterRepair.Replace(change, learner.Node);
-        var resets = learners[true]
+        var resets = learners[true].Where(l => l.Reason != LearnerReason.Damaged)
+            .Concat(learners[false].Any() ? [] : NextDamaged(leader, configuration, now))
             .Select(l => new VoterRepair.Reset(Reset(leader, new Voter(l.Node, l.Replica, l.StartCounter)), l.Node));
         return [.. resets, .. replaced.Take(1)];
     }
@@ -58,6 +62,21 @@ internal static class VoterUpkeep
         return leader.Phase == LeaderPhase.Leading && length >= settings.SnapshotEvery
             && (length >= (long)settings.SnapshotEvery * LaggardFactor
                 || leader.Voters.Values.All(v => v.Learner is not null || v.Match >= leader.CommitIndex));
+    }
+
+    // A damaged journal may hold the last copy of something. So it is given up only when the others could commit its
+    // replacement now, and the previous one has caught up.
+    private static IEnumerable<LearnerFound> NextDamaged(Leader leader, Configuration configuration, TimeSpan now)
+    {
+        var responsive = leader.Voters.Values.Where(v => leader.IsResponsive(v.Voter.Node, now)).ToList();
+        if (responsive.Exists(v => v.Learner is null && v.Match < configuration.Index))
+            return [];
+        return (from voter in responsive
+                where voter.Learner?.Reason == LearnerReason.Damaged
+                orderby voter.Since
+                let learner = voter.Learner!
+                where leader.Refusal(With(configuration, new(learner.Node, Placeholder, 0)), now) is null
+                select learner).Take(1);
     }
 
     public static SetConfiguration With(Configuration configuration, Voter voter) =>

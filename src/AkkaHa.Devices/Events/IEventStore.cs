@@ -37,6 +37,9 @@ internal sealed record StoredEvent(
 /// <summary>Keeps a node's events across daemon restarts.</summary>
 internal interface IEventStore
 {
+    /// <summary>Whether damage may have cost the newest events, whose numbers must not be used again.</summary>
+    bool HasLostEvents => false;
+
     /// <summary>The newest events, oldest first.</summary>
     Task<IReadOnlyList<StoredEvent>> NewestAsync(int limit);
 

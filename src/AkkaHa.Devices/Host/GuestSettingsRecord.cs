@@ -77,7 +77,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
             && GuestRecords.HasAny(other));
 
     private static string[] ReadRecord(string directory) =>
-        Path.Combine(directory, FileName) is var path && File.Exists(path) ? File.ReadAllLines(path) : [];
+        Path.Combine(directory, FileName) is var path && File.Exists(path) ? CheckedFile.ReadLines(path) ?? [] : [];
 
     private static void WriteRecord(string directory, string[] settings)
     {
@@ -85,7 +85,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
             return;
         if (OperatingSystem.IsLinux())
             Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        File.WriteAllLines(Path.Combine(directory, FileName), settings);
+        CheckedFile.OverwriteLines(Path.Combine(directory, FileName), settings);
     }
 
     // The run directory may have been emptied. Guests run by commands are also recorded in the boot directory, and

@@ -41,7 +41,8 @@ internal sealed partial class TraitFile(string runDirectory, (string Folder, Tim
     {
         try
         {
-            return [.. JsonSerializer.Deserialize(File.ReadAllText(file), Json.Default.EntryArray)!
+            var text = CheckedFile.ReadText(file) ?? throw CheckedFile.Damaged(file);
+            return [.. JsonSerializer.Deserialize(text, Json.Default.EntryArray)!
                 .Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks)
                 {
                     AllDisks = entry.AllDisks ?? entry.Disks,

@@ -14,7 +14,8 @@ internal sealed class ShareMemory
     public ShareMemory(string dataDirectory, StorageDefinition storage)
     {
         (_file, _path) = (Path.Combine(dataDirectory, $"share-{Uri.EscapeDataString(storage.Name)}"), storage.Path);
-        WasSeen = HintFile.Read(_file) == _path;
+        // A damaged note must not make an empty mount point pass for the storage.
+        WasSeen = BestEffort.Read(() => File.Exists(_file) && (CheckedFile.ReadText(_file) ?? _path) == _path);
     }
 
     public bool WasSeen { get; private set; }

@@ -1,5 +1,5 @@
 using AkkaHa.Core.State.Credentials;
-using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
 
@@ -17,7 +17,8 @@ internal sealed class CredentialFile(string dataDirectory, Action<string> warn)
         try
         {
             var stored = File.Exists(_path)
-                ? (CredentialUpdate)WireFormat.Read(Manifest, File.ReadAllBytes(_path))
+                ? (CredentialUpdate)WireFormat.Read(
+                    Manifest, CheckedFile.ReadBytes(_path) ?? throw CheckedFile.Damaged(_path))
                 : null;
             return stored?.Book ?? CredentialBook.Empty;
         }
@@ -33,7 +34,7 @@ internal sealed class CredentialFile(string dataDirectory, Action<string> warn)
     {
         try
         {
-            SecretFile.Replace(_path, WireFormat.Write(new CredentialUpdate(0, 0, book, null)));
+            AtomicFile.Write(_path, WireFormat.Write(new CredentialUpdate(0, 0, book, null)), FileStyle.CheckedSecret);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
@@ -25,13 +26,21 @@ internal sealed partial class DaemonConfigHost(
     public Task<T> RunAsync<T>(Func<T> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.HideScheduler, _queue);
 
-    public byte[]? Read(string path) => File.Exists(path) ? File.ReadAllBytes(path) : null;
+    public byte[]? Read(string path) =>
+        !File.Exists(path) ? null : IsOwn(path) ? CheckedFile.ReadBytes(path) : File.ReadAllBytes(path);
 
     public void Write(string path, byte[] content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        SecretFile.Replace(path, content);
+        if (IsOwn(path))
+            AtomicFile.Write(path, content, FileStyle.CheckedSecret);
+        else
+            SecretFile.Replace(path, content);
     }
+
+    // Operators edit the other files, which therefore have no checksums.
+    private bool IsOwn(string path) =>
+        path.StartsWith(Path.Combine(started.DataDirectory, "config-"), StringComparison.Ordinal);
 
     public void Delete(string path) => File.Delete(path);
 

@@ -28,16 +28,18 @@ internal static class PlatformStorages
 
     public static void Save(NodeSettings settings, string text)
     {
-        if (!File.Exists(FileOf(settings)) || File.ReadAllText(FileOf(settings)) != text)
-            AtomicFile.Write(FileOf(settings), text, FileStyle.Durable);
+        if (Stored(settings) != text)
+            AtomicFile.Write(FileOf(settings), text, FileStyle.Checked);
     }
 
     private static string FileOf(NodeSettings settings) =>
         Path.Combine(settings.DataDirectory, "platform-storages.conf");
 
     private static string Saved(NodeSettings settings, IClusterPlatform platform) =>
-        BestEffort.Read(
-            () => File.Exists(FileOf(settings)) ? File.ReadAllText(FileOf(settings)) : Read(platform)) ?? "";
+        BestEffort.Read(() => Stored(settings) ?? Read(platform)) ?? "";
+
+    private static string? Stored(NodeSettings settings) =>
+        File.Exists(FileOf(settings)) ? CheckedFile.ReadText(FileOf(settings)) : null;
 
     // A storage that AkkaHa cannot use is left out, and its guests report that. It must not stop the daemon.
     private static Dictionary<string, StorageSettings> Parse(string text, NodeSettings settings)

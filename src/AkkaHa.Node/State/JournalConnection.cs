@@ -14,7 +14,9 @@ namespace AkkaHa.Node.State;
 /// Held while the connection is open. A hung disk thus costs one thread however often the replica retries, and a
 /// recovery sees the write that timed out before it.
 /// </param>
-internal sealed class JournalConnection(string connectionString, SemaphoreSlim access)
+/// <param name="onCommit">Runs after each commit, before its caller learns of it.</param>
+internal sealed class JournalConnection(
+    string connectionString, SemaphoreSlim access, Action<SqliteConnection>? onCommit)
     : SqliteConnection(connectionString)
 {
     private static readonly ThreadLocal<bool> IsDiskThread = new();
@@ -61,7 +63,9 @@ internal sealed class JournalConnection(string connectionString, SemaphoreSlim a
 
     protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(
         IsolationLevel isolationLevel, CancellationToken cancellationToken) =>
-        new AsyncTransaction(await OnDiskThread(() => BeginTransaction(isolationLevel)).ConfigureAwait(false));
+        new AsyncTransaction(
+            await OnDiskThread(() => BeginTransaction(isolationLevel)).ConfigureAwait(false),
+            () => onCommit?.Invoke(this));
 
     private static Task<bool> OnDiskThread(Action call) => OnDiskThread(() =>
     {
@@ -104,7 +108,7 @@ internal sealed class JournalConnection(string connectionString, SemaphoreSlim a
             OnDiskThread(() => ExecuteDbDataReader(behavior));
     }
 
-    private sealed class AsyncTransaction(SqliteTransaction inner) : DbTransaction
+    private sealed class AsyncTransaction(SqliteTransaction inner, Action onCommit) : DbTransaction
     {
         public SqliteTransaction Inner => inner;
 
@@ -112,7 +116,11 @@ internal sealed class JournalConnection(string connectionString, SemaphoreSlim a
 
         protected override DbConnection? DbConnection => inner.Connection;
 
-        public override void Commit() => inner.Commit();
+        public override void Commit()
+        {
+            inner.Commit();
+            onCommit();
+        }
 
         public override void Rollback() => inner.Rollback();
 

@@ -50,24 +50,27 @@ internal static class StateJournal
         """;
 
     /// <summary>Connects the plugins to a database file, which is created if it is missing.</summary>
-    public static DataOptionsSetup Setup(string file)
+    public static DataOptionsSetup Setup(string file, SemaphoreSlim access, Action<SqliteConnection>? onCommit = null)
     {
         var connectionString = new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString;
-        var access = new SemaphoreSlim(1);
         return new DataOptionsSetup(new DataOptions()
             .UseProvider(ProviderName.SQLiteMS)
             .UseConnectionFactory(
                 LinqToDB.Data.DataConnection.GetDataProvider(ProviderName.SQLiteMS, connectionString)!,
-                _ => new JournalConnection(connectionString, access)));
+                _ => new JournalConnection(connectionString, access, onCommit)));
     }
 
     /// <summary>Starts an actor system that has the journal, and neither remoting nor logging.</summary>
-    public static ActorSystem StartLocalSystem(string file)
+    public static ActorSystem StartLocalSystem(string file) => Start(Setup(file, new SemaphoreSlim(1)));
+
+    public static ActorSystem StartLocalSystem(JournalFiles files) => Start(files.Setup);
+
+    private static ActorSystem Start(DataOptionsSetup journal)
     {
         var config = ConfigurationFactory.ParseString(Silent)
             .WithFallback(ConfigurationFactory.ParseString(WithoutTimeouts))
             .WithFallback(ConfigurationFactory.ParseString(Plugins))
             .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
-        return ActorSystem.Create("akkaha-state", BootstrapSetup.Create().WithConfig(config).And(Setup(file)));
+        return ActorSystem.Create("akkaha-state", BootstrapSetup.Create().WithConfig(config).And(journal));
     }
 }

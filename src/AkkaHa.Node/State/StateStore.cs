@@ -8,6 +8,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Host;
+using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.State;
 
@@ -41,6 +42,7 @@ internal static class StateStore
     internal static async Task<StateContent> BackUp(
         string dataDirectory, string file, NodeName node, IReadOnlyList<AttachedFile> attachments)
     {
+        RequireIntact(JournalIn(dataDirectory));
         StateFile.CopyToNew(JournalIn(dataDirectory), file);
         StateContent content;
         try
@@ -77,8 +79,12 @@ internal static class StateStore
 
     /// <summary>Replays a whole journal, as a node's start would. The journal may be in use.</summary>
     /// <exception cref="StateException">The file is damaged or is not a state log.</exception>
-    public static Task<StateContent> Verify(string file, NodeName node) =>
-        StateFile.ReadCopyAsync(file, copy => Read(copy, file, node, _ => []));
+    public static Task<StateContent> Verify(string file, NodeName node) => StateFile.ReadCopyAsync(file, copy =>
+    {
+        RequireIntact(file);
+        BackupAttachments.Take(copy);
+        return Read(copy, file, node, _ => []);
+    });
 
     /// <summary>Replaces a stopped node's journal with a backup, and keeps the old journal beside it.</summary>
     /// <remarks>The node gets no vote if others could have newer entries: see <see cref="Restoration"/>.</remarks>
@@ -92,11 +98,13 @@ internal static class StateStore
         var before = await ReadIfIntact(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
+            RequireIntact(file);
             BackupAttachments.Take(copy);
             var content = await Read(
                 copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms, now))
                 .ConfigureAwait(false);
             var kept = StateFile.PutAside(journal, string.Create(CultureInfo.InvariantCulture, $".before-{now:yyyyMMdd-HHmmss}"));
+            JournalMark.Delete(journal);
             StateFile.Copy(copy, journal);
             return (content, kept);
         }).ConfigureAwait(false);
@@ -111,6 +119,19 @@ internal static class StateStore
         catch (StateException)
         {
             return null;
+        }
+    }
+
+    private static void RequireIntact(string file)
+    {
+        try
+        {
+            if (JournalCheck.Damage(file) is { } damage)
+                throw new StateException($"{file} is damaged: {damage}");
+        }
+        catch (SqliteException e)
+        {
+            throw new StateException($"{file} cannot be read as a journal: {e.Message}");
         }
     }
 

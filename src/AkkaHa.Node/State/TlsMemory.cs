@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
@@ -18,8 +19,8 @@ internal sealed class TlsMemory(string dataDirectory)
         {
             string[] now = [Path.GetFullPath(tls.Certificate), Full(tls.PasswordFile), Full(tls.Authority)];
             // Writes only a change, so that a full disk does not keep the daemon from starting.
-            if (!File.Exists(Note) || !File.ReadAllLines(Note).SequenceEqual(now))
-                File.WriteAllLines(Note, now);
+            if (!File.Exists(Note) || CheckedFile.ReadLines(Note)?.SequenceEqual(now) != true)
+                CheckedFile.OverwriteLines(Note, now);
         }
         else if (settings.GoesWithoutTls)
             File.Delete(Note);
@@ -35,7 +36,7 @@ internal sealed class TlsMemory(string dataDirectory)
     /// <summary>The certificate that the last daemon used; null if there was none, or it cannot be read.</summary>
     public TlsSettings? Last()
     {
-        if (!File.Exists(Note) || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
+        if (!File.Exists(Note) || CheckedFile.ReadLines(Note) is not [var certificate, var password, var authority])
             return null;
         var last = new TlsSettings(certificate, OrNull(password), OrNull(authority));
         return CertificateStatus.CanBeRead(last.Files) ? last : null;

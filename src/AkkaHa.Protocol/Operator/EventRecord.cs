@@ -218,6 +218,9 @@ internal static class EventKinds
     /// <summary>A member's log replica does not respond, so its vote does not count.</summary>
     public const string VoteSilent = "vote-silent";
 
+    /// <summary>A file in a node's data directory is damaged, or has been replaced.</summary>
+    public const string StateDamaged = "state-damaged";
+
     /// <summary>A certificate expires soon or has expired.</summary>
     public const string CertificateEnds = "certificate-ends";
 
@@ -322,6 +325,7 @@ internal static class EventKinds
             ServiceStuck,
             RoundSlow,
             VoteSilent,
+            StateDamaged,
             CertificateEnds,
             CertificateRenewed,
             NoFailover,

@@ -183,6 +183,7 @@ internal static class SimulateCommand
             HasSwitchOutages = true,
             HasOrderlyStops = true,
             ChecksStandbys = true,
+            DamagesJournals = true,
             ShareWithZones = parsed.GetValue(_zones) ? 1 : ZoneFaults.UsualShare,
             HasLastFailures = true,
             HasReplicas = true,

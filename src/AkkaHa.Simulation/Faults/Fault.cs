@@ -159,6 +159,18 @@ public enum FaultKind
 
     /// <summary>The machines named lose mains power at once, and so do their BMCs and PDUs.</summary>
     ZoneLoss,
+
+    /// <summary>Like <see cref="DaemonCrash"/>, and a record or the snapshot of its journal is damaged.</summary>
+    JournalDamaged,
+
+    /// <summary>Like <see cref="DaemonCrash"/>, and its journal loses its last commits.</summary>
+    JournalLosesTail,
+
+    /// <summary>Like <see cref="DaemonCrash"/>, and a disk's path changes in a record without a checksum.</summary>
+    JournalAltered,
+
+    /// <summary>A record of a journal is damaged while its daemon runs.</summary>
+    JournalRots,
 }
 
 /// <summary>A fault to inject.</summary>

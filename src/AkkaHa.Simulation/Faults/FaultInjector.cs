@@ -16,6 +16,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         MaximumDelay = TimeSpan.FromMilliseconds(900),
     };
 
+    private readonly JournalDamage _journals = new(world);
     private bool _healed;
 
     /// <summary>The share of frames that <see cref="FaultKind.Loss"/> drops, from 0 to 1.</summary>
@@ -169,6 +170,10 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 machine.CutMains();
                 machine.Disk.Wipe();
                 return machine.RestoreMains;
+            case FaultKind.JournalDamaged or FaultKind.JournalLosesTail or FaultKind.JournalAltered:
+            case FaultKind.JournalRots:
+                _journals.Inject(fault.Kind, machine, TimeSpan.FromSeconds(fault.LastsSeconds));
+                return null;
             case FaultKind.BmcSlow:
                 return PowerDevice(machine.Bmc, ControlHealth.Slow);
             case FaultKind.BmcDead:

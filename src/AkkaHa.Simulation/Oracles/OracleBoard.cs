@@ -4,6 +4,7 @@ using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.World;
 
@@ -117,6 +118,8 @@ internal sealed class OracleBoard
     {
         _quorum.Starts(machine, definition.Id);
         _log.Starts(machine, definition.Id, token);
+        if (definition.Disks.Any(disk => disk.Path.EndsWith(JournalDamage.WrongPath, StringComparison.Ordinal)))
+            Violated("S4", $"{machine.Name} starts {definition.Id} with a disk from a damaged journal.");
     }
 
     public void FenceBegins(Machine user, NodeName target)

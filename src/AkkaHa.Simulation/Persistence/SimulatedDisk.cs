@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
+using AkkaHa.Core.Log;
+using AkkaHa.Protocol.Wire.StateLog;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Persistence;
@@ -28,7 +30,19 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     private readonly Dictionary<string, long> _highest = new(StringComparer.Ordinal);
     private readonly List<PendingWrite> _pending = [];
 
+    // Stands for the mark that a real node keeps beside its journal.
+    private bool _hasLostTail;
+
     public DiskHealth Health { get; set; }
+
+    /// <summary>Whether a record has changed in a way that no checksum shows.</summary>
+    public bool IsAltered { get; private set; }
+
+    public bool IsTampered => IsAltered || _hasLostTail || Records.Any(record => record is StoredBytes);
+
+    private IEnumerable<object> Records =>
+        _journals.Values.SelectMany(journal => journal).Select(e => e.Payload)
+            .Concat(Snapshots.Select(s => s.Snapshot));
 
     /// <summary>Called for each event when it becomes durable.</summary>
     public Action<object>? Durable { get; set; }
@@ -114,8 +128,52 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         Keep([.. then.Select((e, n) => new Persistent(e, copy.Highest + 1 + n, persistenceId))]);
     }
 
+    /// <summary>The damage that a daemon can find by reading the journal; null if there is none.</summary>
+    public string? FindDamage() =>
+        Health == DiskHealth.Broken ? null
+        : _hasLostTail ? "its newest records are missing"
+        : Records.OfType<StoredBytes>().Select(record => JournalRecord.Damage(record.Manifest, record.Bytes))
+            .FirstOrDefault(damage => damage is not null);
+
+    public void DamageRecord(string persistenceId, Chance damage)
+    {
+        var journal = _journals.GetValueOrDefault(persistenceId) ?? [];
+        if (Snapshots.Count > 0 && (journal.Count == 0 || damage.Is(0.3)))
+            Snapshots[^1] = Snapshots[^1] with { Snapshot = StoredBytes.Of(Snapshots[^1].Snapshot).Damaged(damage) };
+        else if (journal.Count > 0 && damage.Below(journal.Count) is var at)
+            journal[at] = journal[at].WithPayload(StoredBytes.Of(journal[at].Payload).Damaged(damage));
+    }
+
+    public void LoseTail(string persistenceId, int records)
+    {
+        if (_journals.GetValueOrDefault(persistenceId) is not { } journal || journal.Count <= records)
+            return;
+        journal.RemoveRange(journal.Count - records, records);
+        (_highest[persistenceId], _hasLostTail) = (journal[^1].SequenceNr, true);
+    }
+
+    /// <summary>Replaces the newest record for which the function returns another.</summary>
+    public void Alter(string persistenceId, Func<object, object?> alter)
+    {
+        var journal = _journals.GetValueOrDefault(persistenceId) ?? [];
+        if (journal.FindLastIndex(e => alter(e.Payload) is not null) is not (>= 0 and var at))
+            return;
+        (journal[at], IsAltered) = (journal[at].WithPayload(alter(journal[at].Payload)), true);
+    }
+
+    /// <summary>Replaces the journal by a snapshot.</summary>
+    public void Replace(string persistenceId, object snapshot, long sequenceNr)
+    {
+        // A replica that has read an altered record keeps it in its snapshot, until it is reset.
+        var staysAltered = IsAltered && snapshot is ReplicaImage image && image.Events.Any(e => e is EntriesAppended);
+        Wipe();
+        Snapshots.Add((new SnapshotMetadata(persistenceId, sequenceNr, DateTime.UnixEpoch), snapshot));
+        (_highest[persistenceId], IsAltered) = (sequenceNr, staysAltered);
+    }
+
     public void Wipe()
     {
+        _hasLostTail = IsAltered = false;
         _journals.Clear();
         _highest.Clear();
         Snapshots.Clear();

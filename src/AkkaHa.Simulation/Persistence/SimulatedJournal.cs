@@ -34,7 +34,7 @@ internal sealed class SimulatedJournal : AsyncWriteJournal
                 continue;
             if (one.SequenceNr > toSequenceNr || max-- <= 0)
                 break;
-            recoveryCallback(one);
+            recoveryCallback(one.Payload is StoredBytes ? one.WithPayload(StoredBytes.Decode(one.Payload)) : one);
         }
 
         return Task.CompletedTask;

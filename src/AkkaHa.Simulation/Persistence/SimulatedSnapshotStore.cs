@@ -16,7 +16,9 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
         var newest = Snapshots.Where(s => s.Metadata.PersistenceId == persistenceId
                 && s.Metadata.SequenceNr <= criteria.MaxSequenceNr && s.Metadata.SequenceNr >= criteria.MinSequenceNr)
             .OrderByDescending(s => s.Metadata.SequenceNr).FirstOrDefault();
-        return Task.FromResult(newest.Metadata is null ? null : new SelectedSnapshot(newest.Metadata, newest.Snapshot));
+        return Task.FromResult(newest.Metadata is null
+            ? null
+            : new SelectedSnapshot(newest.Metadata, StoredBytes.Decode(newest.Snapshot)));
     }
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken stop) =>

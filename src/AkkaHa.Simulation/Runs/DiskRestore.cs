@@ -68,7 +68,7 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
             $"{machine.Name} gets back the state log that it had at entry {replica.Log.LastIndex}"));
         var then = Restoration.Of(replica, Read(machine.Name, machine.Disk.Copy(ReplicaActor.Id)), disarms: Disarms);
         machine.Disk.Restore(ReplicaActor.Id, backup, [.. then]);
-        world.Oracles.Restored(machine, [.. Events(backup), .. then]);
+        world.Oracles.Restored(machine, [.. backup.Events(), .. then]);
     }
 
     /// <summary>
@@ -88,15 +88,5 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         return intact.Count() >= Majorities.Of(voters.Count);
     }
 
-    private static Replica Read(NodeName node, DiskCopy copy) => Replica.Recover(node, LogSettings.Default, Events(copy));
-
-    private static ImmutableArray<JournalEvent> Events(DiskCopy copy)
-    {
-        var image = copy.Snapshots.OrderBy(s => s.Metadata.SequenceNr).LastOrDefault();
-        return
-        [
-            .. (image.Snapshot as ReplicaImage)?.Events ?? [],
-            .. copy.Journal.Where(e => e.SequenceNr > (image.Metadata?.SequenceNr ?? 0)).Select(e => e.Payload).OfType<JournalEvent>(),
-        ];
-    }
+    private static Replica Read(NodeName node, DiskCopy copy) => copy.ReplicaOf(node);
 }

@@ -71,6 +71,7 @@ public sealed class Run
                 HasSbd = plan.HasSbd,
                 HasStorage = plan.HasStorage,
                 ChecksStandbys = plan.ChecksStandbys,
+                ChecksJournals = plan.ChecksJournals,
                 MeasuresLoad = plan.Operator.Any(step => step.Verb == "rebalance"),
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,

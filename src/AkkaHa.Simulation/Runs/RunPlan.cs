@@ -121,6 +121,9 @@ public sealed record RunPlan
     /// <summary>Whether the nodes keep checking that they could start the guests, and write their votes.</summary>
     public bool ChecksStandbys { get; init; }
 
+    /// <summary>Whether the nodes check their journals for damage, and compare their states.</summary>
+    public bool ChecksJournals { get; init; }
+
     /// <summary>Whether the run lasts until the healed cluster lists no problem.</summary>
     public bool AwaitsNoProblems { get; init; }
 

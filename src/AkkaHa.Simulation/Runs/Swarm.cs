@@ -43,6 +43,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs an operator stops daemons for minutes.</summary>
     public bool HasOrderlyStops { get; init; }
 
+    /// <summary>Whether the nodes check their journals, and some runs damage them.</summary>
+    public bool DamagesJournals { get; init; }
+
     /// <inheritdoc cref="RunPlan.ChecksStandbys" />
     public bool ChecksStandbys { get; init; }
 
@@ -128,12 +131,15 @@ public static class Swarm
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
             .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop])
-            .Except([.. LostHeartbeats.Kinds, FaultKind.HypervisorBroken, FaultKind.ZoneLoss]),
+            .Except([.. LostHeartbeats.Kinds, FaultKind.HypervisorBroken, FaultKind.ZoneLoss])
+            .Except(DamagedJournals.Kinds),
     ];
 
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.DamagesJournals)
+            return DamagedJournals.AddTo(Draw(seed, options with { DamagesJournals = false }), options);
         if (options.ChecksStandbys)
             return Draw(seed, options with { ChecksStandbys = false }) with { ChecksStandbys = true };
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };

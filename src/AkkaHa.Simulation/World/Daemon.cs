@@ -28,6 +28,9 @@ internal sealed class Daemon
 {
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
 
+    // Much shorter than on a real node, so that checks fall within a run.
+    private static readonly TimeSpan JournalCheckInterval = TimeSpan.FromSeconds(45);
+
     private readonly Machine _machine;
     private readonly Concerns _concerns;
     private readonly StandbyChecks? _checks;
@@ -246,6 +249,8 @@ internal sealed class Daemon
 
     private SimulatedMarkStore Marks => field ??= new(_machine, _devices);
 
+    private SimulatedJournalFiles Journal => field ??= new(_machine);
+
     private NodeContext Context(NodeSettings settings)
     {
         var world = _machine.World;
@@ -284,6 +289,9 @@ internal sealed class Daemon
             node = node with { StorageFence = new SimulatedStorageFence(_machine, _devices), Manager = manager };
         }
 
+        node = world.Settings.ChecksJournals
+            ? node with { Journal = Journal, Log = node.Log with { CheckEvery = JournalCheckInterval } }
+            : node with { Log = node.Log with { CheckEvery = null } };
         if (world.Settings.EntriesPerMessage is { } entries)
             node = node with { Log = node.Log with { MaxEntriesPerMessage = entries } };
         return _checks?.AddTo(node) ?? node;

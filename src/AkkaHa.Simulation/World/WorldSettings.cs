@@ -39,6 +39,9 @@ internal sealed record WorldSettings
     /// <inheritdoc cref="Runs.RunPlan.ChecksStandbys" />
     public bool ChecksStandbys { get; init; }
 
+    /// <inheritdoc cref="Runs.RunPlan.ChecksJournals" />
+    public bool ChecksJournals { get; init; }
+
     public bool MeasuresLoad { get; init; }
 
     /// <summary>Whether the storage can blocklist the clients of <c>rbd:</c> disks.</summary>

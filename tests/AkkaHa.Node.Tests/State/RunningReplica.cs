@@ -19,17 +19,29 @@ internal sealed class RunningReplica : IAsyncDisposable
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem _system;
-    private readonly IActorRef _replica;
+    private readonly Props _props;
     private readonly string _file;
+    private IActorRef _replica;
 
-    private RunningReplica(ActorSystem system, IActorRef replica, string file) => (_system, _replica, _file) = (system, replica, file);
+    private RunningReplica(ActorSystem system, Props props, string file) =>
+        (_system, _props, _replica, _file) = (system, props, system.ActorOf(props), file);
 
     public static RunningReplica On(string file, NodeName self, LogSettings? log = null)
     {
-        Assert.Null(StateFile.EnableWriteAheadLog(file));
-        var system = StateJournal.StartLocalSystem(file);
-        var node = Context(self, log ?? LogSettings.Default);
-        return new RunningReplica(system, system.ActorOf(new NodeProps(node).Replica(ActorRefs.Nobody)), file);
+        var files = new JournalFiles(file, _ => { });
+        Assert.Null(files.Open());
+        var node = Context(self, log ?? LogSettings.Default) with { Journal = files };
+        return new(StateJournal.StartLocalSystem(files), new NodeProps(node).Replica(ActorRefs.Nobody), file);
+    }
+
+    public void Tell(object message) => _replica.Tell(message);
+
+    /// <summary>Waits for the replica to stop itself, and starts it again as its supervisor would.</summary>
+    public async Task RestartsAfter(Action cause)
+    {
+        cause();
+        await _replica.WatchAsync().WaitAsync(_patience);
+        _replica = _system.ActorOf(_props);
     }
 
     public Task<T> Ask<T>(object message) => _replica.Ask<T>(message, _patience);

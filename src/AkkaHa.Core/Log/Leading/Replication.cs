@@ -69,8 +69,10 @@ internal sealed class Replication : LeaderRole
     protected override void MarkLearner(LearnerFound found)
     {
         base.MarkLearner(found);
-        if (Voters.TryGetValue(found.Node, out var progress))
-            Voters = Voters.SetItem(found.Node, progress with { Learner = found });
+        if (!Voters.TryGetValue(found.Node, out var progress))
+            return;
+        var since = progress.Learner is null ? Now : progress.Since;
+        Voters = Voters.SetItem(found.Node, progress with { Learner = found, Since = since, HeardAt = Now });
     }
 
     public void Propose(ImmutableArray<LogCommand> commands)
@@ -204,10 +206,16 @@ internal sealed class Replication : LeaderRole
     {
         if (!Voters.TryGetValue(header.From, out var voter)
             || voter.Voter.Replica != header.Replica
-            || (voter.Learner is { } learner && learner.Reason.NeedsReset()))
+            || (voter.Learner is { } learner && learner.Reason.NeedsReset() && learner.Replica == header.Replica))
             return null;
         // The configured replica has replied, so any earlier reply by another replica was stale or from a copy.
-        return voter with { HeardAt = Now, AnsweredRound = Math.Max(voter.AnsweredRound, round), Learner = null };
+        return voter with
+        {
+            HeardAt = Now,
+            AnsweredRound = Math.Max(voter.AnsweredRound, round),
+            StartCounter = Math.Max(voter.StartCounter, header.StartCounter),
+            Learner = null,
+        };
     }
 
     public void SendAgain()

@@ -93,6 +93,13 @@ internal static class ProblemKinds
         "vote-silent", Warning, ProblemScope.Node, "Its replica of the state log does not respond.")
     { Alert = OwnEvent("vote-silent") });
 
+    public static ProblemKind StateDamaged { get; } = Add(new(
+        "state-damaged", Warning, ProblemScope.Node, "Its journal is damaged, and has not been replaced yet.")
+    { Alert = OwnEvent("state-damaged") });
+
+    public static ProblemKind StateDiffers { get; } = Add(new(
+        "state-differs", Warning, ProblemScope.Cluster, "The voters' states differ, and no majority has decided."));
+
     public static ProblemKind VoteMismatch { get; } = Add(new(
         "vote-mismatch", Warning, ProblemScope.Node, "Its vote differs from the configuration."));
 

@@ -44,7 +44,7 @@ internal sealed class LibvirtPrepare(
         return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
     }
 
-    private bool IsListed(Guid uuid) => files.ReadList().Exists(entry => entry.Uuid == uuid);
+    private bool IsListed(Guid uuid) => !files.IsListDamaged && files.ReadList().Exists(entry => entry.Uuid == uuid);
 
     // Any other start has a caller who sees the refusal, and it may be one that must not be repeated, as a backup's.
     private string Delay(StartAttempt attempt, string reason)

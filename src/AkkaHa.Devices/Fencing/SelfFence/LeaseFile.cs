@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -32,7 +33,7 @@ internal sealed class LeaseFile(string folder, LeaseCopy? copy = null) : ILeaseF
     {
         try
         {
-            return File.ReadAllText(Path.Combine(folder, Name)).Split(' ') is [var id, var ticks, .. var rest]
+            return CheckedFile.ReadText(Path.Combine(folder, Name))?.Split(' ') is [var id, var ticks, .. var rest]
                 && id == boot.Value
                 && long.TryParse(ticks, NumberStyles.None, CultureInfo.InvariantCulture, out var until)
                 ? new LeaseLeft(
@@ -86,10 +87,11 @@ internal sealed class LeaseFile(string folder, LeaseCopy? copy = null) : ILeaseF
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && File.Exists(path))
         {
             // A full run directory must not cost the lease. Overwriting the old file needs no new space.
-            using var file = new StreamWriter(path, new FileStreamOptions { Mode = FileMode.Open, Access = FileAccess.Write });
-            file.Write(text);
-            file.Flush();
-            file.BaseStream.SetLength(file.BaseStream.Position);
+            var content = Encoding.UTF8.GetBytes(text);
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+            RandomAccess.Write(file, content, 0);
+            RandomAccess.SetLength(file, content.Length);
+            CheckedFile.Seal(file, content);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -25,7 +26,13 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
         "class/dmi/id/bios_release", "class/dmi/id/ec_firmware_release",
     ];
 
-    public ResetTime Read() => ResetTime.Of(WatchdogDriver.Of(identity), timeout, Parse(Text(path)));
+    public ResetTime Read()
+    {
+        var (driver, text) = (WatchdogDriver.Of(identity), Text(path));
+        var (counted, assumed) = (ResetTime.Of(driver, timeout, Parse(text)), ResetTime.Of(driver, timeout, null));
+        // A damaged count must not shorten the wait. But it may be the only record of a reset that comes late.
+        return IsIntact(text) || counted.Value > assumed.Value ? counted : assumed;
+    }
 
     /// <summary>Counts until the reset, or until the keepalives are no longer withheld.</summary>
     /// <param name="lastKeepalive">The time of the last keepalive, on CLOCK_BOOTTIME.</param>
@@ -36,7 +43,8 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
     {
         var earlier = Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero;
         var count = new ResetCount(TimeSpan.Zero, TimeSpan.Zero, HasSurvived: false, earlier);
-        AtomicFile.Write(path, Line(count) + Board(), FileStyle.Durable);
+        var board = Board();
+        AtomicFile.Write(path, Line(count, board) + board, FileStyle.Durable);
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         for (var previous = HostClock.BootTime(); !count.HasSurvived; wait(Interval))
         {
@@ -45,21 +53,29 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
             count = isWithheld()
                 ? count with { Lasted = now - keepalive, LongestGap = gap }
                 : count with { HasSurvived = true };
-            RandomAccess.Write(file, Encoding.ASCII.GetBytes(Line(count)), 0);
+            RandomAccess.Write(file, Encoding.ASCII.GetBytes(Line(count, board)), 0);
             RandomAccess.FlushToDisk(file);
             previous = now;
         }
     }
 
-    private static string Line(ResetCount count) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{count.Lasted.TotalSeconds:0.000} {count.LongestGap.TotalSeconds:0.000} "
-        + $"{(count.HasSurvived ? "survived" : "counting")} {count.Earlier.TotalSeconds:0.000}")
-        .PadRight(Length) + "\n";
+    private static string Line(ResetCount count, string board) => Line(
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{count.Lasted.TotalSeconds:0.000} {count.LongestGap.TotalSeconds:0.000} "
+            + $"{(count.HasSurvived ? "survived" : "counting")} {count.Earlier.TotalSeconds:0.000}"),
+        board);
+
+    private static string Line(string count, string board) =>
+        $"{count} {Checksum.Of(count + board):x8}".PadRight(Length) + "\n";
+
+    private static bool IsIntact(string text) =>
+        text.Split('\n', 2) is [var line, var board]
+        && line + "\n" == Line(string.Join(' ', line.Split(' ').Take(4)), board);
 
     private ResetCount? Parse(string text) =>
-        text.Split('\n', 2) is [var line, var board] && board == Board()
-        && line.TrimEnd().Split(' ') is [var lasted, var gap, var state, var earlier]
+        text.Split('\n', 2) is [var line, var board] && (board == Board() || !IsIntact(text))
+        && line.Split(' ') is [var lasted, var gap, var state, var earlier, ..]
         && (Seconds(lasted), Seconds(gap), Seconds(earlier)) is ({ } time, { } longestGap, { } before)
             ? new(time, longestGap, state != "counting", before)
             : null;

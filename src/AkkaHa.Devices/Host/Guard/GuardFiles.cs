@@ -19,11 +19,14 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     public string Socket => Path.Combine(RunDirectory, "guard.sock");
 
     /// <summary>Whether this boot has received the list. A host that has never had one has never been a node.</summary>
-    public bool IsListCurrent => !File.Exists(List) || (File.Exists(Receipt) && File.ReadAllText(Receipt) == ThisBoot);
+    public bool IsListCurrent =>
+        !File.Exists(List) || (File.Exists(Receipt) && File.ReadAllText(Receipt) == ThisBoot && !IsListDamaged);
 
-    /// <summary>The paths of the shared storages, as the daemon last knew them.</summary>
+    public bool IsListDamaged => File.Exists(List) && CheckedFile.ReadBytes(List) is null;
+
+    /// <summary>The paths of the shared storages, as the daemon last knew them; any path if that is damaged.</summary>
     public IReadOnlyList<string> SharedDirectories =>
-        File.Exists(Shares) ? [.. File.ReadAllLines(Shares).Select(line => Uri.UnescapeDataString(line))] : [];
+        File.Exists(Shares) ? [.. (CheckedFile.ReadLines(Shares) ?? ["/"]).Select(Uri.UnescapeDataString)] : [];
 
     private string Shares => Path.Combine(DataDirectory, "guarded-storages");
 
@@ -35,14 +38,15 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
 
     /// <summary>Reads the list; empty if there is none.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
-    public ImmutableList<GuardEntry> ReadList() => File.Exists(List) ? [.. File.ReadAllLines(List).Select(Parse)] : [];
+    public ImmutableList<GuardEntry> ReadList() =>
+        File.Exists(List) ? [.. (CheckedFile.ReadLines(List) ?? throw Damaged()).Select(Parse)] : [];
 
     /// <summary>Stores a list that the CRM has just sent.</summary>
     public void WriteList(IEnumerable<GuardEntry> entries)
     {
         var text = string.Concat(entries.Select(
             e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n"));
-        AtomicFile.Write(List, text, FileStyle.Durable);
+        AtomicFile.Write(List, text, FileStyle.Checked);
         Directory.CreateDirectory(RunDirectory);
         AtomicFile.Write(Receipt, ThisBoot);
     }
@@ -51,7 +55,7 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     {
         if (!paths.SequenceEqual(SharedDirectories))
             AtomicFile.Write(
-                Shares, string.Concat(paths.Select(path => Uri.EscapeDataString(path) + "\n")), FileStyle.Durable);
+                Shares, string.Concat(paths.Select(path => Uri.EscapeDataString(path) + "\n")), FileStyle.Checked);
     }
 
     /// <summary>Asks the daemon whether an installed guard works.</summary>
@@ -65,5 +69,7 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
 
     private GuardEntry Parse(string line) => line.Split(' ') is [var id, var uuid, .. var disks]
         ? new GuardEntry(ResourceId.Parse(id), Guid.Parse(uuid), [.. disks.Select(d => Uri.UnescapeDataString(d))])
-        : throw new FormatException($"{List} is damaged. A running daemon rewrites it.");
+        : throw Damaged();
+
+    private FormatException Damaged() => new($"{List} is damaged. A running daemon rewrites it.");
 }

@@ -32,6 +32,9 @@ internal sealed class Janitor : IDisposable
     public static Task FinishAll(string directory) => Task.WhenAll(
         (Directory.Exists(directory) ? Directory.GetFiles(directory, "*" + ScriptSuffix) : []).Select(script =>
         {
+            // A damaged script could delete anything.
+            if (BestEffort.Read(() => CheckedFile.ReadBytes(script)) is null)
+                return Task.CompletedTask;
             using var janitor = new Janitor(script);
             return janitor.Finished;
         }));

@@ -67,7 +67,7 @@ internal sealed class Workspace : IToolRunner, IDisposable
     public void OnUndo(string commands)
     {
         _undo.Add(commands);
-        AtomicFile.Write(_script, string.Join('\n', [.. _undo, "rm -f \"$0\"\n"]), FileStyle.Durable);
+        AtomicFile.Write(_script, string.Join('\n', [.. _undo, "rm -f \"$0\"\n"]), FileStyle.Checked);
     }
 
     /// <summary>Polls a check, and ends the job when it returns a reason.</summary>

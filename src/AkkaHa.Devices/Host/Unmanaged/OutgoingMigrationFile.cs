@@ -16,7 +16,7 @@ internal static class OutgoingMigrationFile
     {
         var file = new BootFile("departures", runDirectory, copy);
         var guests = ImmutableSortedDictionary.CreateBuilder<ResourceId, Leaving>();
-        foreach (var line in file.InheritedPath is { } left ? File.ReadAllLines(left) : [])
+        foreach (var line in file.InheritedPath is { } left ? CheckedFile.ReadLines(left) ?? [] : [])
         {
             if (line.Split(' ') is [var name, var text] && ResourceId.TryParse(name, out var id))
                 guests[id] = Enum.TryParse<Leaving>(text, out var leaving) ? leaving : Leaving.ByHand;

@@ -243,7 +243,8 @@ internal sealed class GuestRecords
 
     private static GuestRecord Read(string path)
     {
-        var stored = JsonSerializer.Deserialize<Stored>(File.ReadAllText(path)) ?? throw new JsonException("it is empty");
+        var text = CheckedFile.ReadText(path) ?? throw CheckedFile.Damaged(path);
+        var stored = JsonSerializer.Deserialize<Stored>(text) ?? throw new JsonException("it is empty");
         var definition = new VmDefinition(
             ResourceId.Parse(stored.Id), stored.Uuid, [.. stored.Disks.Select(d => new VmDisk(d))])
         {

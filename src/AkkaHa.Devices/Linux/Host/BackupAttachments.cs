@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Linux.Host;
@@ -10,14 +11,17 @@ internal static class BackupAttachments
 {
     public static void Write(string backup, IEnumerable<AttachedFile> files) => Use(backup, connection =>
     {
-        Execute(connection, "CREATE TABLE akkaha_files (path TEXT PRIMARY KEY, mode INTEGER, content BLOB)");
+        Execute(
+            connection,
+            "CREATE TABLE akkaha_files (path TEXT PRIMARY KEY, mode INTEGER, content BLOB, checksum INTEGER)");
         foreach (var file in files)
         {
             using var insert = connection.CreateCommand();
-            insert.CommandText = "INSERT INTO akkaha_files VALUES ($path, $mode, $content)";
+            insert.CommandText = "INSERT INTO akkaha_files VALUES ($path, $mode, $content, $checksum)";
             insert.Parameters.AddWithValue("$path", file.Path);
             insert.Parameters.AddWithValue("$mode", (int)file.Mode);
             insert.Parameters.AddWithValue("$content", file.Content);
+            insert.Parameters.AddWithValue("$checksum", ChecksumOf(file));
             insert.ExecuteNonQuery();
         }
 
@@ -33,15 +37,23 @@ internal static class BackupAttachments
             select.CommandText = "SELECT count(*) FROM sqlite_master WHERE name = 'akkaha_files'";
             if (select.ExecuteScalar() is 0L)
                 return files;
-            select.CommandText = "SELECT path, mode, content FROM akkaha_files ORDER BY rowid";
+            select.CommandText = "SELECT * FROM akkaha_files ORDER BY rowid";
             using var rows = select.ExecuteReader();
             while (rows.Read())
+            {
                 files.Add(new(rows.GetString(0), (UnixFileMode)rows.GetInt32(1), rows.GetFieldValue<byte[]>(2)));
+                // 0.5.0 wrote no checksums.
+                if (rows.FieldCount > 3 && rows.GetInt64(3) != ChecksumOf(files[^1]))
+                    throw new StateException($"The backup is damaged: {files[^1].Path} does not match its checksum.");
+            }
         }
 
         Execute(connection, "PRAGMA secure_delete = ON; DROP TABLE akkaha_files; VACUUM");
         return files;
     });
+
+    private static long ChecksumOf(AttachedFile file) =>
+        Checksum.Of(file.Content, Checksum.Of($"{file.Path} {(int)file.Mode}"));
 
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA2100", Justification = "The statements are constants.")]
     private static void Execute(SqliteConnection connection, string statement)

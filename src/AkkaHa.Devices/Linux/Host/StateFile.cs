@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using Microsoft.Data.Sqlite;
 
@@ -51,9 +53,7 @@ internal static class StateFile
             busyTimeout.CommandText = $"PRAGMA busy_timeout = {BusyTimeoutMilliseconds}";
             busyTimeout.ExecuteNonQuery();
             source.BackupDatabase(target);
-            using var check = target.CreateCommand();
-            check.CommandText = "PRAGMA integrity_check";
-            if (check.ExecuteScalar() as string is not "ok" and var wrong)
+            if (Inconsistency(target) is { } wrong)
                 throw new StateException($"{from} is damaged: {wrong}");
         }
         catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_BUSY)
@@ -117,6 +117,63 @@ internal static class StateFile
         foreach (var part in new[] { "", "-wal", "-shm" }.Where(part => File.Exists(file + part)))
             File.Move(file + part, file + suffix + part);
         return file + suffix;
+    }
+
+    /// <summary>Builds a new database, and puts it in the place of a damaged one, which is kept beside it.</summary>
+    /// <remarks>A crash leaves the damaged database or the whole new one.</remarks>
+    public static void ReplaceDamaged(string file, Action<SqliteConnection> fill)
+    {
+        var (draft, kept) = (file + ".new", file + DamagedFiles.Suffix);
+        foreach (var leftover in (string[])[draft, draft + "-journal", draft + "-wal", draft + "-shm"])
+            File.Delete(leftover);
+        using (var connection = Connect(draft))
+        {
+            connection.Open();
+            fill(connection);
+            _ = Rows(connection, "PRAGMA journal_mode = WAL").ToList();
+        }
+
+        var pool = new SqliteConnectionStringBuilder { DataSource = file };
+        using (var pooled = new SqliteConnection(pool.ConnectionString))
+            SqliteConnection.ClearPool(pooled);
+        // SQLite would apply the old write-ahead log to the new database.
+        foreach (var part in (string[])["-wal", "-shm"])
+        {
+            File.Delete(kept + part);
+            if (File.Exists(file + part))
+                File.Move(file + part, kept + part);
+        }
+
+        CreatePrivate(file);
+        AtomicFile.SyncDirectoryOf(file);
+        File.Replace(draft, file, kept);
+        AtomicFile.SyncDirectoryOf(file);
+    }
+
+    /// <summary>The first fault in a database's structure; null if it has none. SQLite has no checksums.</summary>
+    public static string? Inconsistency(SqliteConnection connection) =>
+        Rows(connection, "PRAGMA integrity_check(1)").First() is [string result and not "ok"]
+            ? result.ReplaceLineEndings(" ")
+            : null;
+
+    /// <summary>Whether an error of a correct statement comes from the file's content, and not from its disk.</summary>
+    public static bool IsDamage(SqliteException error) =>
+        error.SqliteErrorCode is SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB
+            or SQLitePCL.raw.SQLITE_ERROR or SQLitePCL.raw.SQLITE_TOOBIG;
+
+    /// <summary>A query's rows, with each value in the type that is stored.</summary>
+    [SuppressMessage("Security", "CA2100", Justification = "The queries are constants.")]
+    public static IEnumerable<object[]> Rows(SqliteConnection connection, string query)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = query;
+        using var reader = command.ExecuteReader();
+        while (reader.Read())
+        {
+            var row = new object[reader.FieldCount];
+            reader.GetValues(row);
+            yield return row;
+        }
     }
 
     /// <summary>

@@ -46,6 +46,8 @@ internal static class AtomicFile
             options.UnixCreateMode = FileStyle.OwnerOnly;
         using var file = new FileStream(path, options);
         file.Write(content);
+        if (style.IsChecked)
+            CheckedFile.Seal(file.SafeFileHandle, content);
         if (style.Owner is { } user && LibC.Chown(path, user, LibC.Unchanged) != 0)
             throw new IOException($"{path} cannot be given to the user {user}");
         if (style.Mode is { } mode && !OperatingSystem.IsWindows())

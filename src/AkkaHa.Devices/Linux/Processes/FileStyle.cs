@@ -26,11 +26,16 @@ internal sealed record FileStyle(Durability Durability, bool IsPrivate)
     public static FileStyle Plain { get; } = new(Durability.None, IsPrivate: false);
 
     /// <summary>For what only AkkaHa reads, during this boot.</summary>
-    public static FileStyle Runtime { get; } = new(Durability.None, IsPrivate: true);
+    public static FileStyle Runtime { get; } = new(Durability.None, IsPrivate: true) { IsChecked = true };
 
     public static FileStyle Durable { get; } = new(Durability.Committed, IsPrivate: false);
 
     public static FileStyle Secret { get; } = new(Durability.Committed, IsPrivate: true);
+
+    /// <summary>For what only AkkaHa writes, and reads as a <see cref="CheckedFile"/>.</summary>
+    public static FileStyle Checked { get; } = Durable with { IsChecked = true };
+
+    public static FileStyle CheckedSecret { get; } = Secret with { IsChecked = true };
 
     /// <summary>For a guest's state. swtpm runs as another user, and must be able to traverse the directory.</summary>
     public static FileStyle GuestState { get; } =
@@ -38,6 +43,9 @@ internal sealed record FileStyle(Durability Durability, bool IsPrivate)
 
     /// <summary>For Proxmox's cluster file system, which sets modes itself and commits each write.</summary>
     public static FileStyle Pmxcfs { get; } = Plain with { DraftSuffix = ".tmp.akkaha" };
+
+    /// <summary>Whether it gets a checksum.</summary>
+    public bool IsChecked { get; init; }
 
     /// <summary>The mode that it has before it gets its name, whatever the umask.</summary>
     public UnixFileMode? Mode { get; init; }

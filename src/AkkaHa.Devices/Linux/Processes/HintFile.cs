@@ -3,14 +3,15 @@ namespace AkkaHa.Devices.Linux.Processes;
 /// <summary>A file that helps the next daemon, and without which it still works. Errors are ignored.</summary>
 internal static class HintFile
 {
-    /// <summary>The content; empty if there is none.</summary>
-    public static string Read(string path) => BestEffort.ReadText(path) ?? "";
+    /// <summary>The content; empty if there is none, or it is damaged.</summary>
+    public static string Read(string path) =>
+        BestEffort.Read(() => File.Exists(path) ? CheckedFile.ReadText(path) : null) ?? "";
 
     /// <summary>Replaces the content durably, on another thread.</summary>
     public static async Task WriteAsync(string path, string text)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         // The journal is on the same disk, and reports its failure.
-        BestEffort.Try(() => AtomicFile.Write(path, text, FileStyle.Durable));
+        BestEffort.Try(() => AtomicFile.Write(path, text, FileStyle.Checked));
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaHa.Protocol.Wire.StateLog;
 internal static class ReplicaImageCodec
 {
     public static Codec Codec { get; } = Wire.Codec.Of<ReplicaImage, ReplicaImagePb>(
-        "journal.image", ToWire, ReplicaImagePb.Parser, FromWire);
+        "journal.image", ToWire, ReplicaImagePb.Parser, FromWire).Checked();
 
     private static ReplicaImagePb ToWire(ReplicaImage image)
     {

@@ -6,7 +6,9 @@ namespace AkkaHa.Protocol.Wire.StateLog;
 /// <summary>The codecs of the state log: its messages, and the events of a replica's journal.</summary>
 internal static class StateLogCodecs
 {
-    public static IReadOnlyList<Codec> All { get; } =
+    public static IReadOnlyList<Codec> All { get; } = [.. Messages, .. Events.Select(JournalRecord.Checked)];
+
+    private static IEnumerable<Codec> Messages =>
     [
         Codec.Of<Prepare, PreparePb>("log.prepare", m => m.ToWire(), PreparePb.Parser, w => w.FromWire()),
         Codec.Of<Append, AppendPb>("log.append", m => m.ToWire(), AppendPb.Parser, w => w.FromWire()),
@@ -19,6 +21,19 @@ internal static class StateLogCodecs
         Codec.Of<Mismatch, MismatchPb>("log.mismatch", m => m.ToWire(), MismatchPb.Parser, w => w.FromWire()),
         Codec.Of<Fetched, FetchedPb>("log.fetched", m => m.ToWire(), FetchedPb.Parser, w => w.FromWire()),
         Codec.Of<Refused, RefusedPb>("log.refused", m => m.ToWire(), RefusedPb.Parser, w => w.FromWire()),
+        Codec.Of<DamageNotice, DamageNoticePb>(
+            "log.damage",
+            m => new DamageNoticePb { Header = m.Header.ToWire(), Damage = m.Damage },
+            DamageNoticePb.Parser,
+            w => new DamageNotice(w.Header.FromWire(), w.Damage)),
+        Codec.Of<CompareState, CompareStatePb>(
+            "log.compare", m => m.ToWire(), CompareStatePb.Parser, w => w.FromWire()),
+        Codec.Of<StateCompared, StateComparedPb>(
+            "log.compared", m => m.ToWire(), StateComparedPb.Parser, w => w.FromWire()),
+    ];
+
+    private static IEnumerable<Codec> Events =>
+    [
         Codec.Of<ReplicaCreated, ReplicaCreatedPb>(
             "journal.created", m => new ReplicaCreatedPb { Replica = m.Replica.ToWire() }, ReplicaCreatedPb.Parser,
             w => new ReplicaCreated(ModelMapping.Uuid(w.Replica))),

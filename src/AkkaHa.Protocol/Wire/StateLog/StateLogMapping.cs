@@ -111,6 +111,9 @@ internal static class StateLogMapping
             case Refusal.KnowsNewer newer:
                 wire.KnowsNewer = newer.Configuration.ToWire();
                 break;
+            case Refusal.NotAVoter { Reason: LearnerReason.Damaged }:
+                (wire.NotAVoter, wire.Damaged) = ((int)LearnerReason.RolledBack, true);
+                break;
             case Refusal.NotAVoter learner:
                 wire.NotAVoter = (int)learner.Reason;
                 break;
@@ -123,6 +126,7 @@ internal static class StateLogMapping
     {
         RefusedPb.WhyOneofCase.PromisedHigher => new Refusal.PromisedHigher(m.PromisedHigher.FromWire()),
         RefusedPb.WhyOneofCase.KnowsNewer => new Refusal.KnowsNewer(m.KnowsNewer.FromWire()),
+        RefusedPb.WhyOneofCase.NotAVoter when m.Damaged => new Refusal.NotAVoter(LearnerReason.Damaged),
         RefusedPb.WhyOneofCase.NotAVoter => new Refusal.NotAVoter(ModelMapping.Enum<LearnerReason>(m.NotAVoter)),
         _ => throw ModelMapping.Missing("reason"),
     });
@@ -147,10 +151,28 @@ internal static class StateLogMapping
 
     public static SnapshotInstalled FromWire(this SnapshotInstalledPb m) => new(m.Epoch.FromWire(), m.Snapshot.FromWire());
 
-    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m) =>
-        new() { Remembered = m.Remembered.ToWire(null), Disarms = m.Disarms };
+    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m)
+    {
+        var wire = new ReplicaDemotedPb { Remembered = m.Remembered.ToWire(null), Disarms = m.Disarms };
+        if (m.Damage is not null)
+            wire.Damage = m.Damage;
+        return wire;
+    }
 
-    public static ReplicaDemoted FromWire(this ReplicaDemotedPb m) => new(Acknowledgement(m.Remembered)) { Disarms = m.Disarms };
+    public static ReplicaDemoted FromWire(this ReplicaDemotedPb m) =>
+        new(Acknowledgement(m.Remembered)) { Disarms = m.Disarms, Damage = m.HasDamage ? m.Damage : null };
+
+    public static CompareStatePb ToWire(this CompareState m) =>
+        new() { Epoch = m.Epoch.ToWire(), Entry = m.Entry.ToWire(), Digests = { m.Digests } };
+
+    public static CompareState FromWire(this CompareStatePb m) =>
+        new(m.Epoch.FromWire(), m.Entry.FromWire(), m.Digests.ToImmutableSortedDictionary(StringComparer.Ordinal));
+
+    public static StateComparedPb ToWire(this StateCompared m) =>
+        new() { Header = m.Header.ToWire(), Index = m.Index, Differences = { m.Differences } };
+
+    public static StateCompared FromWire(this StateComparedPb m) =>
+        new(m.Header.FromWire(), m.Index, m.Differences.ToImmutableSortedDictionary(StringComparer.Ordinal));
 
     public static SnapshotPb ToWire(this LogSnapshot snapshot) => new()
     {

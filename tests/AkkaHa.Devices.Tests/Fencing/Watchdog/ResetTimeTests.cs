@@ -65,6 +65,20 @@ public sealed class ResetTimeTests : IDisposable
         Assert.Equal(ResetBasis.Assumed, File("iTCO_wdt", Timeout).Read().Basis);
     }
 
+    [Fact]
+    public void A_damaged_count_never_shortens_the_wait()
+    {
+        var file = new ResetFile(_folder["reset"], "iTCO_wdt", Timeout, _folder.Path);
+        var (assumed, keepalive) = (file.Read(), HostClock.BootTime() - TimeSpan.FromSeconds(31));
+        Assert.Throws<OperationCanceledException>(
+            () => file.Count(() => keepalive, () => true, _ => throw new OperationCanceledException()));
+        var text = File.ReadAllText(_folder["reset"]);
+
+        _folder.Write("reset", $"11.000 0.000{text["31.000 0.000".Length..]}");
+
+        Assert.Equal(assumed, file.Read());
+    }
+
     private static ResetCount Count(double lasted) =>
         new(TimeSpan.FromSeconds(lasted), TimeSpan.FromSeconds(0.1), HasSurvived: false, TimeSpan.Zero);
 

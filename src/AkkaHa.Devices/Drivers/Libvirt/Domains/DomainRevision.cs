@@ -84,7 +84,8 @@ internal sealed class DomainRevision(Guid uuid, string directory, LibvirtFiles f
     {
         try
         {
-            AtomicFile.Write(_file, revision.ToString(CultureInfo.InvariantCulture), FileStyle.GuestState);
+            AtomicFile.Write(
+                _file, revision.ToString(CultureInfo.InvariantCulture), FileStyle.GuestState with { IsChecked = true });
         }
         catch (IOException)
         {
