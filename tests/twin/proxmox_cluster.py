@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from labs import HERE, NODES, PLAIN, Containers, until
-from runner import in_parallel
+from runner import Mismatch, in_parallel
 
 FIRST_NUMBER = 1000
 # The firmware shares a VM's serial port, and prints "SeaBIOS", "Ctrl-B" and "Booting".
@@ -137,7 +137,9 @@ class ProxmoxCluster(Containers):
         fencing = BMC_OPTIONS if has_bmcs else "" if has_guests else "--softdog --virtual-host"
         for node in NODES:
             options = fencing if node == NODES[0] else f"--join {NODES[0]}"
-            self.run(node, f"akkaha setup {options} --start", check=True)
+            warnings = self.run(node, f"akkaha setup {options} --start", check=True).stderr
+            if "Nothing can prove" in warnings:
+                raise Mismatch(f"setup on {node} warns of a gap that the switch closes: {warnings}")
         for node in NODES:
             self.await_ready(node)
 
