@@ -26,8 +26,8 @@ internal sealed class ClusterReader(Func<Member, Task<AskHost>> connect, SurveyR
         var first = await SurveyAsync(named.Select(host => new Member(AssessedHost.NameOf(host), host)))
             .ConfigureAwait(false);
         var surveys = first.Select(contact => contact.Host.Survey).OfType<HostSurvey>().ToList();
-        if (surveys.Count == 0)
-            throw new OperatorException(string.Join('\n', first.Select(each => HostRemarks.Unreachable(each.Host))));
+        if (surveys.TrueForAll(survey => survey.Outage is not null))
+            throw new OperatorException(string.Join('\n', first.SelectMany(each => HostRemarks.Texts(each.Host))));
 
         var manager = PresentManagers.All.First(each => surveys.Exists(survey => survey.Kind == each.Kind));
         var members = manager.Members(surveys.Find(survey => survey.Kind == manager.Kind)!).ToList();

@@ -11,13 +11,17 @@ internal static class HostRemarks
     public static IEnumerable<Remark> Of(AssessedCluster cluster) =>
         [.. cluster.Hosts.SelectMany(OfHost), .. Copies(cluster), .. Unknowns(cluster)];
 
-    public static string Unreachable(AssessedHost host) => SecretText.Hide(
-        $"{host.Name} was not assessed: {host.Error!.TrimEnd('.')}. Check that it accepts SSH as root.");
+    public static IEnumerable<string> Texts(AssessedHost host) =>
+        OfHost(host).Select(remark => SecretText.Hide(remark.Text));
 
     private static IEnumerable<Remark> OfHost(AssessedHost host)
     {
-        if (host.Error is not null)
-            yield return new(RemarkKind.Warning, "host-unreachable", Unreachable(host));
+        if (host.Error is { } error)
+        {
+            yield return new(RemarkKind.Warning, "host-unreachable",
+                $"{host.Name} was not assessed: {error.TrimEnd('.')}. Check that it accepts SSH as root.");
+        }
+
         if (host.Survey?.Outage is { } outage)
             yield return new(RemarkKind.Warning, "hypervisor-down", $"{host.Name} cannot list its guests: {outage}");
         foreach (var problem in host.Survey?.Problems ?? [])
