@@ -86,6 +86,10 @@ internal sealed class ClusterModel
         Terms = LeaseTerms.None with { IsArmed = true },
     };
 
+    private static bool LacksDevice(NodeReport host, AssessedGuest guest, DiskFingerprint home) =>
+        home.Kind == FingerprintKind.Device
+        && host.Disks.GetValueOrDefault(guest.Id)?.Find(home.Name) is not { IdentifiesData: true };
+
     private DiskStamp? StampOn(NodeName host, AssessedGuest guest, DiskStamp home) =>
         Cluster.Host(host)?.Checks?.Stamps.GetValueOrDefault($"{guest.Id}")?.Find(disk => disk.Path == home.Path);
 
@@ -100,8 +104,10 @@ internal sealed class ClusterModel
             from guest in Cluster.Guests
             where guest.Host != host.Name && !report.CannotRun.ContainsKey(guest.Id)
             let missing = guest.Found.Stamps.Find(home => StampOn(host.Name, guest, home) is null)
+            let absent = guest.Found.Disks.All.Find(disk => LacksDevice(report, guest, disk))
             let refusal = host.Survey!.Outage is not null ? "its hypervisor does not answer"
                 : missing is not null ? $"it cannot read {missing.Path} (check the mount)"
+                : absent is not null ? $"it lacks the LUN of {absent.Name} (log in to the SAN, and rescan)"
                 : OtherData(guest, host.Name)
             where refusal is not null
             select KeyValuePair.Create(guest.Id, refusal);

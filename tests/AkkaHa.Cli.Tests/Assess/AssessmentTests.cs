@@ -4,6 +4,7 @@ using AkkaHa.Cli.Assess.Hosts;
 using AkkaHa.Cli.Assess.Managers;
 using AkkaHa.Cli.Assess.Output;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using Spectre.Console;
 
 namespace AkkaHa.Cli.Tests.Assess;
@@ -54,6 +55,18 @@ public sealed class AssessmentTests
     public void A_disk_that_a_host_cannot_read_rules_it_out() => Assert.Contains(
         "cannot read /mnt/vm/1.raw",
         _site.Finds("h2,h3", 1, (checks, _) => checks with { Stamps = [] }).FateOf().Problem);
+
+    [Fact]
+    public void A_host_must_have_the_LUN_below_a_volume()
+    {
+        var lun = new GuestDisks([new("/dev/san/web", FingerprintKind.Device, "naa.1")]);
+        _site.Guest("h1", 2, guest => guest with { Disks = lun });
+        Assert.Contains("lacks the LUN of /dev/san/web", _site.FateOf(1).Problem);
+
+        _site.Finds("h3", 2, (checks, id) =>
+            checks with { Report = checks.Report with { Disks = checks.Report.Disks.Add(id, lun) } });
+        Assert.Equal("h3", _site.FateOf(1).Target);
+    }
 
     [Fact]
     public void A_domain_on_two_hosts_is_critical() => Assert.Equal(

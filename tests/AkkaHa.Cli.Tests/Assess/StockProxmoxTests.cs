@@ -1,5 +1,6 @@
 using AkkaHa.Cli.Assess.Managers;
 using AkkaHa.Cli.Assess.Output;
+using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Tests.Assess;
@@ -95,6 +96,15 @@ public sealed class StockProxmoxTests
 
         AssertFate(Fate.AtRisk, "lacks the writes of 3 days (see: pvesr status)", site);
         Assert.Equal(2, site.Assess().ExitCode);
+    }
+
+    [Fact]
+    public void A_guest_that_returns_from_a_replica_says_so()
+    {
+        var driver = new DriverDefinition(DriverDefinition.Proxmox) { Content = DriverDefinition.Replicated };
+        var site = Cluster().Guest("h2", 101, g => g with { Definition = g.Definition with { Driver = driver } });
+
+        Assert.Equal("on h1, from a replica", ReportText.Rows(site.Assess("h2")).Single().Cells[2]);
     }
 
     [Fact]

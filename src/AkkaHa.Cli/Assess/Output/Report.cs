@@ -42,6 +42,9 @@ internal sealed record GuestFate(string Name, string Host, Fate Fate, string? Ta
     /// <summary>The cause and the remedy.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Whether it would lose the writes since its last replication.</summary>
+    public bool FromReplica { get; init; }
+
     /// <summary>Where AkkaHa would restart it; null if it would not be protected.</summary>
     public string? TargetWithAkkaHa { get; init; }
 }

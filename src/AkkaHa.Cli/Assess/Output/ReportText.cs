@@ -39,12 +39,13 @@ internal static class ReportText
                 yield return (Fate.Unknown, [name, "not read", "UNKNOWN", "-"]);
             else if (failure.Guests.Count == 0)
                 yield return (Fate.Returns, [name, "none", "-", "-"]);
-            var rows = failure.Guests.GroupBy(guest => (guest.Fate, guest.Target, guest.AfterSeconds), g => g.Name);
-            foreach (var same in rows.OrderBy(same => same.Key.Fate).ThenBy(same => same.Key.Target))
+            var rows = failure.Guests.OrderBy(guest => guest.Fate).ThenBy(guest => guest.Target)
+                .GroupBy(guest => (guest.Fate, Where(guest), guest.AfterSeconds), guest => guest.Name);
+            foreach (var same in rows)
             {
-                var (fate, target, seconds) = same.Key;
+                var (fate, where, seconds) = same.Key;
                 var after = seconds is null ? "-" : FormattableString.Invariant($"{seconds} s");
-                yield return (fate, [name, string.Join(", ", same), Where(fate, target), after]);
+                yield return (fate, [name, string.Join(", ", same), where, after]);
             }
         }
     }
@@ -54,7 +55,7 @@ internal static class ReportText
         var ofGuests =
             from guest in report.Failures.SelectMany(failure => failure.Guests).OrderByDescending(guest => guest.Fate)
             where guest.Problem is not null
-            group guest.Name by guest.Problem into same
+            group guest.Fate == Fate.ByHand ? "By hand" : guest.Name by guest.Problem into same
             select $"{string.Join(", ", same.Distinct())}: {same.Key}";
         var remarks = report.Remarks.ToLookup(remark => remark.Kind, remark => remark.Text);
         (string, List<string> Lines)[] sections =
@@ -66,12 +67,13 @@ internal static class ReportText
         return sections.Where(section => section.Lines.Count > 0);
     }
 
-    private static string Where(Fate fate, string? target) => fate switch
+    private static string Where(GuestFate guest) => guest.Fate switch
     {
-        Fate.Returns => $"on {target}",
-        Fate.ByHand => $"by hand, on {target}",
-        Fate.AtRisk => $"AT RISK on {target}",
-        Fate.Unknown => target is null ? "UNKNOWN" : $"UNKNOWN on {target}",
+        Fate.Returns when guest.FromReplica => $"on {guest.Target}, from a replica",
+        Fate.Returns => $"on {guest.Target}",
+        Fate.ByHand => $"by hand, on {guest.Target}",
+        Fate.AtRisk => $"AT RISK on {guest.Target}",
+        Fate.Unknown => guest.Target is null ? "UNKNOWN" : $"UNKNOWN on {guest.Target}",
         _ => "NO",
     };
 }
