@@ -44,6 +44,8 @@ public sealed class PluginBoundaryTests
         "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",
         // It reads the platforms of clusters that have no daemon.
         "Cli/Assess/",
+        // Pacemaker's fence devices are agents.
+        "Cli/Commands/Pacemaker/FenceImport.cs",
         // The lab's guest is the other half of the embedded driver.
         "Lab/Canary/EmbeddedGuest.cs",
         // Its BMCs are the other half of these devices.

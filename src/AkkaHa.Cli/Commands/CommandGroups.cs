@@ -17,6 +17,7 @@ internal static class CommandGroups
         [
             new("assess"), new("setup"), new("doctor"), new("config"), new("guard"),
             new("proxmox, import", "Take guests over from Proxmox's ha-manager, or out of Proxmox."),
+            new("pacemaker"),
             new("certificate, api", "Manage access: certificates, users and tokens."),
         ]),
         ("Monitor",

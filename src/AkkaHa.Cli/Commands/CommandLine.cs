@@ -6,6 +6,7 @@ using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Cli.Commands.Host;
+using AkkaHa.Cli.Commands.Pacemaker;
 using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Setup;
@@ -89,6 +90,7 @@ internal static class CommandLine
             FenceCommand.Create(),
             GuardCommand.Create(),
             ProxmoxCommand.Create(),
+            PacemakerCommand.Create(),
             StorageCommand.Create(),
             MoveCommands.Migrate(),
             MoveCommands.Relocate(),

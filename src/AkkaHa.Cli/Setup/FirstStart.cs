@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Pacemaker;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Drills;
@@ -66,7 +67,9 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
             steps.Add("once all nodes run: akkaha doctor");
         if (settings.Alerts is { Mail: not null } or { WebHook: not null })
             steps.Add("akkaha alerts test");
-        if (hasGuests && incumbent is null && !settings.Self.IsArbiter)
+        if (!settings.Self.IsArbiter && PacemakerHost.IsRunning)
+            steps.Add("akkaha pacemaker switch-over");
+        else if (hasGuests && incumbent is null && !settings.Self.IsArbiter)
             steps.Add($"akkaha add --all{(HasReplication(settings) ? " --replicated" : "")}");
         if (target is not null)
             steps.Add($"akkaha {string.Join(' ', drill)}");

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
@@ -37,29 +37,9 @@ internal static class ProxmoxCommand
         : "";
 
     private static Command Switch(
-        string name, string description, Option[] options, Func<SwitchSteps, Func<Task<bool>>, Task> run)
-    {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show the steps and change nothing." };
-        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
-        Option[] all = [dryRun, yes, .. options];
-        return OperatorCommand.Create(name, description, [], all, parsed => async (_, endpoint, stop) =>
-        {
-            var questions = Terminal.CanAsk && !parsed.GetValue(yes) ? new Questions(stop) : null;
-            await run(SwitchSteps.Of(endpoint, stop), async () =>
-            {
-                if (!parsed.GetValue(dryRun))
-                {
-                    return await questions.ConfirmOrDefaultAsync("Go ahead?", byDefault: true).ConfigureAwait(false)
-                        ? true
-                        : throw new OperatorException("Nothing was changed.");
-                }
-
-                Console.WriteLine("Dry run: nothing was changed.");
-                return false;
-            }).ConfigureAwait(false);
-            return ExitCodes.Ok;
-        });
-    }
+        string name, string description, Option[] options, Func<SwitchSteps, Func<Task<bool>>, Task> run) =>
+        ClusterSteps.Command(
+            name, description, options, (endpoint, confirm, stop) => run(SwitchSteps.Of(endpoint, stop), confirm));
 
     private static Command Watchdog()
     {
@@ -72,7 +52,7 @@ internal static class ProxmoxCommand
         command.SetAction(parsed => CommandRunner.Run(async () =>
         {
             var (file, host) = (parsed.GetValue(config)!.FullName, SwitchSteps.ThisHost());
-            var steps = new ProxmoxSteps(new ToolRunner(SystemClock.Instance), Console.WriteLine);
+            var steps = new ToolSteps(new ToolRunner(SystemClock.Instance), Console.WriteLine);
             var watchdog = new ProxmoxWatchdog(host, file, steps.Run);
             var own = parsed.GetValue(release) ? null : SettingsReader.ReadFile(file).Watchdog;
             var done = own is null ? watchdog.Release()

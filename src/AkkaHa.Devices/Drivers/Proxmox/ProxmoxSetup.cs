@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -48,7 +49,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public override async Task PrepareAsync(SetupHost host, CancellationToken stop)
     {
-        var steps = new ProxmoxSteps(host.Tools, host.Print);
+        var steps = new ToolSteps(host.Tools, host.Print);
         try
         {
             await steps.Run("systemctl", "enable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
@@ -66,7 +67,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public override async Task UninstallAsync(DriverNode node, string file, IToolRunner tools)
     {
-        var steps = new ProxmoxSteps(tools, _ => { });
+        var steps = new ToolSteps(tools, _ => { });
         await new ProxmoxWatchdog(proxmox, file, steps.Run).HandBack().ConfigureAwait(false);
         await new NodeGuard(proxmox, node.GuardFiles, "", tools).RemoveAsync(CancellationToken.None)
             .ConfigureAwait(false);
@@ -113,7 +114,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public async Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node)
     {
-        var steps = new ProxmoxSteps(host.Tools, host.Print);
+        var steps = new ToolSteps(host.Tools, host.Print);
         var (vmid, image) = (ProxmoxHost.Vmid(id), Path.GetTempFileName());
         var writer = Path.Combine(host.Node.RunDirectory, ProxmoxHypervisor.NodeNameFile);
         try
@@ -185,7 +186,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
     }
 
     // The jobs have Proxmox's default schedule, so that a drill loses as many writes as most guests would.
-    private async Task ReplicateAsync(SetupHost host, ProxmoxSteps steps, string vmid, string storage)
+    private async Task ReplicateAsync(SetupHost host, ToolSteps steps, string vmid, string storage)
     {
         var pool = ProxmoxView.Read(proxmox).Storages[storage];
         var targets = host.Nodes.Where(n => !n.IsArbiter && n.Name != host.Node.Name && pool.IsOn(n.Name.Value));

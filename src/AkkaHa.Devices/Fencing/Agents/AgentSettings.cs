@@ -53,6 +53,10 @@ internal sealed record AgentSettings(string Name, string Agent, IReadOnlyDiction
 
     private bool IsReservation => IsFenceScsi || Path.GetFileNameWithoutExtension(Agent) == "fence_mpath";
 
+    internal static bool IsSecret(string parameter) => !parameter.EndsWith("_script", StringComparison.Ordinal)
+        && !parameter.EndsWith("_file", StringComparison.Ordinal)
+        && _secretWords.Any(word => parameter.Contains(word, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>A parameter by its name in the metadata; null if it is unset or blank.</summary>
     internal string? Parameter(string name) =>
         FirstOf([.. Parameters.Keys.Where(key => AgentMetadata.NameOf(key) == name)])?.Trim();
@@ -83,9 +87,7 @@ internal sealed record AgentSettings(string Name, string Agent, IReadOnlyDiction
         ImmutableSortedDictionary<string, string> Map(string key) =>
             section.Has(key) ? section.TextsByKey(key) : ImmutableSortedDictionary<string, string>.Empty;
         var agent = new AgentSettings(entry.Name, section.Text("agent"), Map("parameters"));
-        var secret = agent.Parameters.Keys.FirstOrDefault(k => !k.EndsWith("_script", StringComparison.Ordinal)
-            && !k.EndsWith("_file", StringComparison.Ordinal)
-            && _secretWords.Any(w => k.Contains(w, StringComparison.OrdinalIgnoreCase)));
+        var secret = agent.Parameters.Keys.FirstOrDefault(IsSecret);
         if (secret is not null)
             throw section.Wrong(
                 $"parameters.{secret}",

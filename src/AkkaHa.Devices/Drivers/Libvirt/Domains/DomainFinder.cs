@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Pacemaker;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -49,6 +50,8 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
 
     private async Task<HandOverOutcome> HoldAsync(Guid uuid, LocalDomain local, CancellationToken cancellationToken)
     {
+        if (PacemakerHost.ResourceOf(local.Name) is { } resource)
+            return new HandOverOutcome($"Pacemaker manages it as {resource}. Run: akkaha pacemaker switch-over");
         var guest = await store.CaptureAsync(uuid, local.Name, cancellationToken).ConfigureAwait(false);
         if ((SavedState(local) ?? guest?.Driver!.BoundBecause) is { } obstacle)
             return new HandOverOutcome(obstacle.TrimEnd('.'));

@@ -1,9 +1,9 @@
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Drivers.Proxmox;
+namespace AkkaHa.Devices.Host;
 
-/// <summary>Prints the steps of a command on a Proxmox node, and carries them out.</summary>
-internal class ProxmoxSteps(IToolRunner tools, Action<string> print)
+/// <summary>Prints the steps of a command on this host, and carries them out.</summary>
+internal class ToolSteps(IToolRunner tools, Action<string> print)
 {
     protected static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
