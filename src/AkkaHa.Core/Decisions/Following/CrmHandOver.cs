@@ -26,6 +26,6 @@ internal static class CrmHandOver
 
         bool CouldServe(NodeName node) =>
             votes.Voters.ContainsKey(node) && seen.Reports.GetValueOrDefault(node) is { IsHypervisorDown: false } report
-            && report.Drivers.Contains(DriverDefinition.Proxmox);
+            && report.Drivers.Exists(name => new DriverDefinition(name).IsShared);
     }
 }
