@@ -15,8 +15,9 @@ internal static class DrillAnswers
     [
         .. from drill in reply.Drills.Reverse()
            let before = reply.Drills.FindLast(other => other.Kind == drill.Kind && other.Index < drill.Index)
-           let outage = reply.Outages.Find(outage => outage.Drill == drill.Index && outage.IsOfNode)
-           select Of(drill, before) with { Outage = outage is null ? null : OutageAnswers.Of(outage) },
+           let outages = reply.Outages.FindAll(outage => outage.Drill == drill.Index && outage.IsOfNode)
+           // Each host of a zone has its own, and none of them sums up the drill.
+           select Of(drill, before) with { Outage = outages is [var only] ? OutageAnswers.Of(only) : null },
     ];
 
     /// <exception cref="FormatException">A value is invalid.</exception>
