@@ -19,7 +19,7 @@ internal sealed class LeftoverImages(DriverContext node, string driver, ILiveDis
     private static readonly TimeSpan _pause = TimeSpan.FromSeconds(1);
 
     private readonly OverlayFinder _finder = new(node.Time);
-    private Dictionary<ResourceId, DateTimeOffset> _noted = [];
+    private Dictionary<ResourceId, NoteDisks> _noted = [];
     private Task _step = Task.CompletedTask;
     private (string? Stamp, int Guests) _searched;
 
@@ -37,18 +37,23 @@ internal sealed class LeftoverImages(DriverContext node, string driver, ILiveDis
         var own = guests.Where(RunsHere).ToList();
         var known = guests.SelectMany(PathsOf).ToHashSet(StringComparer.Ordinal);
         var overlays = await _finder.FindAsync(own.SelectMany(PathsOf), known.Contains).ConfigureAwait(false);
-        var (before, isComplete) = (_noted, true);
+        var (before, backups, isComplete) = (_noted, disks.BackupFiles(), true);
         _noted = [];
         foreach (var guest in own)
         {
             // The disks are read after the search, so the note covers no overlay that the guest has begun to write.
             var newest = PathsOf(guest).Max(path => overlays.GetValueOrDefault(path)?.WrittenAt);
-            if (newest is not { } at || at <= guest.StartedAt || !disks.WritesOnlyDisksOf(guest.Running))
-                continue;
-            if (before.GetValueOrDefault(guest.Id) == at || await CommitAsync(guest, at, stop).ConfigureAwait(false))
-                _noted[guest.Id] = at;
-            else
-                isComplete = false;
+            var isRuledOut = newest is not null && !(newest <= guest.StartedAt)
+                && disks.WritesOnlyDisksOf(guest.Running);
+            var note = new NoteDisks(guest.Id, isRuledOut ? newest!.Value : default)
+            {
+                BackupFiles = [.. backups[guest.Definition.Uuid]],
+            };
+            var last = before.GetValueOrDefault(guest.Id) ?? new(guest.Id, default) { BackupFiles = guest.BackupFiles };
+            var isNew = (isRuledOut && note.At != last.At) || !note.BackupFiles.SequenceEqual(last.BackupFiles);
+            var isCommitted = !isNew || await CommitAsync(note, stop).ConfigureAwait(false);
+            _noted[guest.Id] = isNew && isCommitted ? note : last;
+            isComplete &= isCommitted;
         }
 
         return isComplete;
@@ -66,11 +71,10 @@ internal sealed class LeftoverImages(DriverContext node, string driver, ILiveDis
         await Task.Delay(_pause, node.Time, stop).ConfigureAwait(false);
     }
 
-    private async Task<bool> CommitAsync(ResourceRecord guest, DateTimeOffset at, CancellationToken stop)
+    private async Task<bool> CommitAsync(NoteDisks note, CancellationToken stop)
     {
         try
         {
-            var note = new NoteDisks(guest.Id, at);
             var submit = new Submit(note) { By = $"{driver}@{node.Self}", SkipsAdmission = true };
             return await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandAccepted;
         }

@@ -21,6 +21,7 @@ public sealed class LeftoverImagesTests : ILiveDisks, IDisposable
     private readonly ResourceRecord _guest;
     private object _answer = new CommandAccepted(1);
     private bool _writesItsDisks = true;
+    private string[] _backups = [];
 
     public LeftoverImagesTests()
     {
@@ -64,6 +65,21 @@ public sealed class LeftoverImagesTests : ILiveDisks, IDisposable
 
         Assert.Empty(_notes);
     }
+
+    [Fact]
+    public async Task The_files_of_a_backup_are_noted_when_it_begins_and_withdrawn_when_it_ends()
+    {
+        File.Delete(Path.Combine(_folder.FullName, "backup"));
+        foreach (var files in (string[][])[[], ["backup"], ["backup"], [], []])
+        {
+            _backups = files;
+            await _images.NoteAsync([_guest], default);
+        }
+
+        Assert.Equal(["backup", ""], _notes.Select(note => string.Concat(note.BackupFiles)));
+    }
+
+    ILookup<Guid, string> ILiveDisks.BackupFiles() => _backups.ToLookup(_ => _guest.Definition.Uuid);
 
     bool ILiveDisks.WritesOnlyDisksOf(ResourceDefinition guest) => _writesItsDisks;
 

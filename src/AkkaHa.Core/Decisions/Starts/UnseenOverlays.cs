@@ -16,7 +16,7 @@ internal static class UnseenOverlays
         var overlays =
             from host in state.Nodes.Values
             let overlay = seen.ReportOf(host)?.Of(guest.Id)?.Overlay
-            where overlay is not null
+            where overlay is not null && !guest.BackupFiles.Contains(overlay.Path.Split('/')[^1])
             where !(overlay.WrittenAt <= guest.StartedAt || overlay.WrittenAt <= guest.DisksSeenAt)
             select new StartBlocker(BlockerKind.UnseenOverlay, guest.Id) { Detail = overlay.Path };
         return overlays.Take(1);

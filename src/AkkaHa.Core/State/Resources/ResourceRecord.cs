@@ -152,6 +152,9 @@ internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedSt
     /// </summary>
     internal DateTimeOffset? DisksSeenAt { get; init; }
 
+    /// <summary>The names of the files that its running backup writes. They look like overlays, but are none.</summary>
+    internal ImmutableList<string> BackupFiles { get; init; } = [];
+
     /// <summary>
     /// Whether the platform on <see cref="LastNode"/> keeps its saved memory, and nothing can have written its disks
     /// since. It waits for that node if the node shuts down, and its next start there restores the memory.

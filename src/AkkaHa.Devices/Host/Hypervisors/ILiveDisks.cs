@@ -18,6 +18,9 @@ internal interface ILiveDisks
     /// <summary>Whether the guest runs here, writes no other image, and is not about to.</summary>
     bool WritesOnlyDisksOf(ResourceDefinition guest);
 
+    /// <summary>The names of the files that running backups write, by the UUID of their guest.</summary>
+    ILookup<Guid, string> BackupFiles();
+
     /// <summary>
     /// Another guest that writes one of these network disks; null if none does. No process shows one that was
     /// hot-plugged.

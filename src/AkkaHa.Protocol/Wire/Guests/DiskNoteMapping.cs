@@ -9,6 +9,7 @@ internal static class DiskNoteMapping
     {
         Id = note.Id.ToString(),
         AtTicks = note.At.UtcTicks,
+        BackupFiles = { note.BackupFiles },
         Switch = note.Switch is { } disk
             ? new() { From = disk.From, To = disk.To, Format = (int)disk.Format, Storage = disk.Storage }
             : null,
@@ -16,6 +17,7 @@ internal static class DiskNoteMapping
 
     public static NoteDisks Read(NoteDisksPb wire) => new(ResourceId.Parse(wire.Id), TimeMapping.Time(wire.AtTicks))
     {
+        BackupFiles = [.. wire.BackupFiles],
         Switch = wire.Switch is { } disk
             ? new(disk.From, disk.To, ModelMapping.Enum<DiskFormat>(disk.Format)) { Storage = disk.Storage }
             : null,

@@ -72,6 +72,7 @@ internal static class ResourceRecordMapping
             wire.StartedAtTicks = started.UtcTicks;
         if (resource.DisksSeenAt is { } seen)
             wire.DisksSeenAtTicks = seen.UtcTicks;
+        wire.BackupFiles.AddRange(resource.BackupFiles);
         if (resource.AwaySince is { } gone)
             wire.AwaySinceTicks = gone.UtcTicks;
         if (resource.UnhealthySince is { } unhealthy)
@@ -129,6 +130,7 @@ internal static class ResourceRecordMapping
         HasSavedMemory = wire.SavedMemory,
         Suspicion = wire.Suspicion is { } suspicion ? Read(suspicion) : null,
         DisksSeenAt = TimeMapping.Time(wire.HasDisksSeenAtTicks, wire.DisksSeenAtTicks),
+        BackupFiles = [.. wire.BackupFiles],
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         Borrowers = [.. wire.Borrowers.Select(ResourceId.Parse)],
         IsStartInDoubt = wire.StartInDoubt,

@@ -53,9 +53,8 @@ public sealed class ZoneDrillTests : IDisposable
     private async Task<RunningLab> Up(string arbiterZone, params string[] options)
     {
         var zones = Path.Combine(_scratch.Folder, "zones.conf");
-        await File.WriteAllTextAsync(
-            zones,
-            $"akkaha.nodes {{ pve1.zone = a, pve2.zone = a, pve3.zone = b, pve4.zone = b, pve5.zone = {arbiterZone} }}");
+        var labels = $"pve1.zone = a, pve2.zone = a, pve3.zone = b, pve4.zone = b, pve5.zone = {arbiterZone}";
+        await File.WriteAllTextAsync(zones, $"akkaha.nodes {{ {labels} }}");
         var lab = "--nodes 4 --arbiter --watchdog --hypervisor embedded --power controller --vms 4".Split(' ');
         return await RunningLab.Up(_scratch.Folder, [.. lab, "--settings", zones, .. options]);
     }

@@ -59,6 +59,20 @@ public sealed class UnseenOverlayTests
     }
 
     [Theory]
+    [InlineData("top", true)]
+    [InlineData("other", false)]
+    public void The_file_that_a_backup_was_writing_when_the_host_died_blocks_nothing(string backup, bool starts)
+    {
+        Start(isFollowed: true);
+        _cluster.Submit(new NoteDisks(_vm, default) { BackupFiles = [backup] });
+        WriteOverlay();
+
+        _cluster.Kill(1);
+
+        Assert.Equal(starts, _cluster.Run().Where(1) is not null);
+    }
+
+    [Theory]
     [InlineData(0, true)]
     [InlineData(-1, false)]
     public void An_overlay_blocks_nothing_unless_it_was_written_after_the_owner_ruled_it_out(int seconds, bool starts)

@@ -154,7 +154,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         _folder.Write("mute", "");
 
         await Real.EventuallyAsync(
-            async () => Assert.Single(await _hypervisor.ListAsync()).State, s => s == RunState.Unknown, "the next poll");
+            () => _hypervisor.ListAsync(), guests => guests is [{ State: RunState.Unknown }], "the next poll");
         Assert.Equal(StopVerdict.Failed, (await _hypervisor.KillAsync(Id)).Verdict);
         Assert.NotNull((await _hypervisor.SpawnPausedAsync(Definition, Real.Token(9))).Guest);
         File.Delete(_folder["mute"]);

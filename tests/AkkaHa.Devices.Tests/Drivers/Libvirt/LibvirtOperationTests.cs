@@ -88,6 +88,7 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         Assert.Equal(OperationKind.Backup, (await ListedAsync()).Operation?.Kind);
         var refused = await _driver.CopyToSwitchOverAsync(Guest.Id, "", new MigrationLimits(), _ => { });
         Assert.Contains("a backup", refused.Detail, StringComparison.Ordinal);
+        Assert.Equal(["scratch"], ((IHasLiveDisks)_driver.Definitions).LiveDisks.BackupFiles()[Guest.Uuid]);
         await VirshAsync("domjobabort", Domain);
         await Real.EventuallyAsync(ListedAsync, guest => guest.Operation is null, "its end");
     }

@@ -40,6 +40,14 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
         && domain.Devices("disk").Where(disk => disk.IsWritable()).Select(disk => disk.SourcePath()).OfType<string>()
             .All(path => guest.Disks.Exists(disk => IsSame(disk.Path, path))));
 
+    public ILookup<Guid, string> BackupFiles() =>
+        (from status in Statuses("*.xml").Where(HasBackup).Select(ReadStatus)
+         where status?.Element("domain") is not null
+         from file in status.Elements("backups").Descendants("disk").Elements()
+         where file.Name.LocalName is "target" or "scratch" && file.Get("file") is not null
+         select (Guest: UuidOf(status.Element("domain")!), Name: Path.GetFileName(file.Get("file")!)))
+        .ToLookup(file => file.Guest, file => file.Name);
+
     public (string Name, Guid Uuid)? NetworkWriterOf(Guid guest, IEnumerable<string> disks)
     {
         var writers =
@@ -59,6 +67,9 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
 
     private static Guid UuidOf(XElement domain) =>
         Guid.TryParse(domain.Element("uuid")?.Value, out var uuid) ? uuid : Guid.Empty;
+
+    private static bool HasBackup(string status) =>
+        BestEffort.Read(() => File.ReadAllBytes(status).AsSpan().IndexOf("<domainbackup"u8) >= 0);
 
     private static XElement? Read(string status) => ReadStatus(status)?.Element("domain");
 
