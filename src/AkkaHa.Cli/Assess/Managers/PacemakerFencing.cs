@@ -34,7 +34,7 @@ internal sealed partial class PacemakerFencing(Cib cib, Func<CibNode, string, st
     {
         if (!_fencing.IsEnabled)
         {
-            return Fault(Reasons.NoFencing, "fencing is disabled, so it would also run twice if only the network "
+            return Fault(Reasons.NoFencing, "Fencing is disabled, so it would also run twice if only the network "
                 + "failed. Add fence devices, then: crm_attribute --name stonith-enabled --update true", TimeSpan.Zero);
         }
 
@@ -87,13 +87,13 @@ internal sealed partial class PacemakerFencing(Cib cib, Func<CibNode, string, st
             losesDevices && !CibFencing.IsSbd(device)
                 ? (Reasons.DeviceInZone, $"the fence device {device.Id} fails with the zone. Add SBD")
             : able.Count == 0
-                ? (Reasons.NoFencing, $"constraints keep the fence device {device.Id} off all surviving hosts. "
+                ? (Reasons.NoFencing, $"Constraints keep the fence device {device.Id} off all surviving hosts. "
                     + $"See: crm_resource --constraints --resource {device.Id}")
             : able.TrueForAll(each => each.HasFailedToStart(device))
                 ? (Reasons.DeviceFailed, $"the fence device {device.Id} has failed. Check its address and password, "
                     + $"then: crm_resource --cleanup --resource {device.Id}")
             : CibFencing.IsSbd(device) && MessageWait(node) >= limit
-                ? (Reasons.NoFencing, "fencing would time out. Raise stonith-timeout above SBD's msgwait")
+                ? (Reasons.NoFencing, "Fencing would time out. Raise stonith-timeout above SBD's msgwait")
             : (null, "");
         return reason is null ? null : new(reason, null, text);
     }

@@ -58,7 +58,7 @@ internal sealed class PacemakerRecovery(
         if (fileOn(host, resource) is not { } file)
             return Hindrance.On(host, Reasons.CannotStart, $"{path} is missing or invalid (copy it there)", true);
         var difference = guest.Definition.Disks.Find(disk => file.Lacks(disk.Path)) is { } added
-            ? $"it would start without {added.Path}, which {path} on {host} lacks. Update that file from: virsh dumpxml"
+            ? $"It would start without {added.Path}, which {path} on {host} lacks. Update that file from: virsh dumpxml"
             : fileOn(guest.Host, resource) is { } own && !own.IsSameAs(file)
                 ? $"{path} differs between {guest.Host} and {host}, so it would get other hardware. Copy it there"
                 : null;
@@ -81,7 +81,7 @@ internal sealed class PacemakerRecovery(
         var see = $"crm_simulate --live-check --run --show-scores --node-fail {guest.Host}";
         // One run of the scheduler does not show what follows once an agent has changed its promotion score.
         var mayFollow = ties.SelectMany(tie => tie.Resources).Any(other => other.IsPromotable);
-        return mayFollow ? new(Reasons.NotPlaced, null, $"it waits for the promotion of another resource. See: {see}")
+        return mayFollow ? new(Reasons.NotPlaced, null, $"It waits for the promotion of another resource. See: {see}")
             : causes.Count == 0 ? new(Reasons.NoRoom, null, $"Pacemaker would start it nowhere. See: {see}")
             : new(Reasons.NoRoom, null, $"{string.Join(" or ", causes)} keeps it off the other hosts. "
                 + $"Relax that, or add a host. See: {see}");

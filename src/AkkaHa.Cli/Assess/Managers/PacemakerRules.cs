@@ -145,7 +145,7 @@ internal sealed class PacemakerRules : IManagerRules
     {
         if (_corosync.IsTwoNode && _fencing.IsDisklessSbd)
         {
-            return new(Reasons.NoQuorum, null, "with two_node and no disk, SBD would reset the other host too. "
+            return new(Reasons.NoQuorum, null, "With two_node and no disk, SBD would reset the other host too. "
                 + "Add a quorum device (corosync-qdevice), or give SBD a shared disk");
         }
 
@@ -176,9 +176,9 @@ internal sealed class PacemakerRules : IManagerRules
                 ? $"Pacemaker does not run on {guest.Host}. Run there: systemctl start pacemaker"
             : node.IsInMaintenance
                 ? $"its host is in maintenance. Run: crm_attribute --node {node.Name} --name maintenance --delete"
-            : resource.Meta.Flag("maintenance") == true ? $"it is in maintenance. Run: {Unset(resource, "maintenance")}"
-            : !resource.IsManaged ? $"it is unmanaged. Run: {Unset(resource, "is-managed")}"
-            : resource.IsDisabled ? $"it is disabled. Run: {Unset(resource, "target-role")}"
+            : resource.Meta.Flag("maintenance") == true ? $"It is in maintenance. Run: {Unset(resource, "maintenance")}"
+            : !resource.IsManaged ? $"It is unmanaged. Run: {Unset(resource, "is-managed")}"
+            : resource.IsDisabled ? $"It is disabled. Run: {Unset(resource, "target-role")}"
             : null;
         return text is null ? null : new(Outcome.NotManaged, null, text);
     }

@@ -45,7 +45,7 @@ internal sealed class CibResource
 
     public bool IsPromotable => Meta.Flag("promotable") == true || Parents.Any(parent => parent.Name == "master");
 
-    public bool IsGuest => Agent["class"] == "ocf" && Type == "VirtualDomain";
+    public bool IsGuest => Type == "VirtualDomain";
 
     public bool IsFenceDevice => Agent["class"] == "stonith";
 
