@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Core.Decisions.Following;
@@ -14,6 +15,7 @@ internal sealed class HaFolder(ProxmoxHost host)
     private static readonly TimeSpan RenameTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HaLocks _locks = new(host);
+    private readonly ConcurrentDictionary<string, string?> _lastRead = new();
 
     private string Lock => host.Etc + "/priv/lock/domain-ha";
 
@@ -80,8 +82,8 @@ internal sealed class HaFolder(ProxmoxHost host)
     private string Instance()
     {
         _ = File.ReadAllText(host.Etc + "/.members");
-        return Array.Find(Text(".version").Split(','), part => part.Contains("starttime", StringComparison.Ordinal))
-            ?? "";
+        var versions = TryRead(host.Etc + "/.version") ?? "";
+        return Array.Find(versions.Split(','), part => part.Contains("starttime", StringComparison.Ordinal)) ?? "";
     }
 
     private bool TryLock()
@@ -112,9 +114,18 @@ internal sealed class HaFolder(ProxmoxHost host)
     {
         var path = $"{host.Etc}/{name}";
         string? text = null;
-        return SpinWait.SpinUntil(() => (text = TryRead(path)) is not null || !IsBeingReplaced(path), RenameTimeout)
-            ? text ?? ""
+        return SpinWait.SpinUntil(IsSettled, RenameTimeout)
+            ? text!
             : throw new IOException($"{path} is being replaced");
+
+        // When another node replaces a file, its open readers go on in the new version. So a change is read twice.
+        bool IsSettled()
+        {
+            text = TryRead(path) ?? (IsBeingReplaced(path) ? null : "");
+            var isRepeated = text is not null && text == _lastRead.GetValueOrDefault(name);
+            _lastRead[name] = text;
+            return isRepeated;
+        }
     }
 
     // Latin-1 keeps every byte of a comment as it is.

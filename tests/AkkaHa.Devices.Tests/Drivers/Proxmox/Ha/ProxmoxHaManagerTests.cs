@@ -54,6 +54,22 @@ public sealed class ProxmoxHaManagerTests : StandInCluster
         Assert.Contains(_vm, (await manager.ReadAsync())!.Guests.Keys);
     }
 
+    [Fact]
+    public async Task A_reading_that_joins_two_versions_of_a_file_is_not_followed()
+    {
+        const string Whole = "node-affinity: home\n\tnodes a\n\tresources vm:100\n";
+        var (rules, next) = (_folder["ha/rules.cfg"], _folder["ha/next"]);
+        _folder.Write("ha/next", Whole);
+        await Real.RunAsync("mkfifo", rules);
+
+        // The pipe gives its one reader a text that the file never had.
+        var writer = Real.RunAsync("sh", "-c", $"exec >'{rules}'; mv '{next}' '{rules}'; echo 'node-affinity: home'");
+        var texts = new HaFolder(_a.Host).Read();
+        await writer;
+
+        Assert.Equal(Whole, texts.Rules);
+    }
+
     private ProxmoxHaManager Manager()
     {
         new HaLocks(_a.Host).PinManager();
