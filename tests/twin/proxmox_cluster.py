@@ -85,6 +85,13 @@ class ProxmoxCluster(Containers):
         return self.path(self.any_node(), f"/mnt/vm/{path}")
 
     def read(self, path: str, node: str = "") -> str:
+        """pmxcfs hides a file while it is replaced, and can join the ends of two versions. So two reads must agree."""
+        text = self.read_once(path, node)
+        while (again := self.read_once(path, node)) != text:
+            text = again
+        return text
+
+    def read_once(self, path: str, node: str) -> str:
         try:
             return self.path(node or self.reader or self.any_node(), path).read_text()
         except OSError:
@@ -196,7 +203,7 @@ class Guest:
         """What identifies its process there; empty if it has none."""
         if self.tool == "pct":
             own = rf"(\d+) @/var/lib/lxc/{self.number}/command"
-            return min(re.findall(own, self.lab.read("/proc/1/net/unix", node)), key=int, default="")
+            return min(re.findall(own, self.lab.read_once("/proc/1/net/unix", node)), key=int, default="")
         pid = self.lab.read(f"/run/qemu-server/{self.number}.pid", node).strip()
         return pid if pid and f"/{self.number}.pid" in self.lab.read(f"/proc/{pid}/cmdline", node) else ""
 
