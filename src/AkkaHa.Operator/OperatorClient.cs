@@ -9,9 +9,13 @@ internal sealed class OperatorClient : IAsyncDisposable
 {
     private static readonly string Me = $"{Environment.UserName}@{Environment.MachineName}";
 
+    // A CRM on an overloaded host loses its authority for seconds. 'add --all' and scripts must not fail over that.
+    private const int Retries = 20;
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+
     private readonly IGatewayConnection _connection;
 
-    private OperatorClient(IGatewayConnection connection) => _connection = connection;
+    internal OperatorClient(IGatewayConnection connection) => _connection = connection;
 
     /// <summary>Connects over the API socket if the daemon listens on it. Otherwise starts an actor system.</summary>
     /// <param name="node">A node to connect to. The route to it selects the local address for replies.</param>
@@ -34,6 +38,12 @@ internal sealed class OperatorClient : IAsyncDisposable
     public async Task<T> Ask<T>(NodeEndpoint node, IOperatorRequest<T> request, TimeSpan? timeout = null)
     {
         var answer = await Send(node, request, timeout).ConfigureAwait(false);
+        for (var retry = 0; retry < Retries && answer is CommandRefused { IsCrmInactive: true }; retry++)
+        {
+            await Task.Delay(RetryPause, SystemClock.Instance).ConfigureAwait(false);
+            answer = await Send(node, request, timeout).ConfigureAwait(false);
+        }
+
         return answer switch
         {
             T expected => expected,

@@ -692,7 +692,7 @@ internal static class Samples
         new ConfirmOff(_pve1, new BootId("b1")) { By = "root@pve2", IsForced = true },
         CommandPending.Instance,
         new CommandRefused("no"),
-        new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true },
+        new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true, IsCrmInactive = true },
         new ResumeGuest(_session, _vm, _token),
         new AnnouncedProblems([])
         {

@@ -111,7 +111,9 @@ class DriftPlatform:
 
     def protect(self) -> None:
         """Adds the guests. Each has passed on every host before the first damage."""
-        added = self.lab.run(OWNER, "akkaha add --all --group drift --failback off")
+        command = "akkaha add --all --group drift --failback off"
+        # On an overloaded host, the outcome for some guests can be unknown.
+        added = self.lab.run(OWNER, f"{command} || {command}")
         until(lambda: self.lab.api("/v1/status"), "the status")
         ids = {resource["name"]: resource["id"] for resource in self.lab.api("/v1/status")["resources"]}
         for guest in self._going():

@@ -23,7 +23,8 @@ internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef rep
         new CampaignSettings(crm.Node.Self, crm.Node.Voters, crm.Node.Times.AuthorityTtl, crm.Node.Times.ResignAfter),
         crm.Now);
 
-    public static CommandRefused NoCrm { get; } = new("no CRM is active; try again in a moment");
+    public static CommandRefused NoCrm { get; } =
+        new("no CRM is active; try again in a moment") { IsCrmInactive = true };
 
     public LogSettings Settings => settings;
 

@@ -68,4 +68,7 @@ internal sealed record CommandRefused(string Reason)
 
     /// <summary>Whether the outcome is unknown: the command may have been committed anyway.</summary>
     public bool MayBeCommitted { get; init; }
+
+    /// <summary>Whether the CRM lacked its authority, as for a moment on an overloaded host.</summary>
+    public bool IsCrmInactive { get; init; }
 }

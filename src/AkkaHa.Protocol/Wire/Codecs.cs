@@ -148,9 +148,15 @@ internal static class Codecs
                 Reason = m.Reason,
                 InputWrong = m.IsInputWrong,
                 MayBeCommitted = m.MayBeCommitted,
+                CrmInactive = m.IsCrmInactive,
             },
             CommandRefusedPb.Parser,
-            w => new CommandRefused(w.Reason) { IsInputWrong = w.InputWrong, MayBeCommitted = w.MayBeCommitted }),
+            w => new CommandRefused(w.Reason)
+            {
+                IsInputWrong = w.InputWrong,
+                MayBeCommitted = w.MayBeCommitted,
+                IsCrmInactive = w.CrmInactive,
+            }),
         Codec.Of<ConfirmOff, ConfirmOffPb>(
             "op.confirm-off",
             m => new ConfirmOffPb { Node = m.Node.Value, Boot = m.Boot.Value, By = m.By, Force = m.IsForced },
