@@ -10,6 +10,7 @@ internal static class DamagedFiles
     private static readonly EnumerationOptions Everything = new()
     {
         RecurseSubdirectories = true,
+        MaxRecursionDepth = 1,
         AttributesToSkip = FileAttributes.ReparsePoint,
     };
 

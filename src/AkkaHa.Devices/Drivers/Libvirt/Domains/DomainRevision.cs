@@ -77,8 +77,11 @@ internal sealed class DomainRevision(Guid uuid, string directory, LibvirtFiles f
         return !local.IsActive && (IsBehind(origin) || (local.Xml == committed.Xml && !Describes(committed)));
     }
 
+    // A file that fails its checksum is damaged or was restored, and so may the domain's definition be.
     private bool IsBehind(BundleOrigin origin) =>
-        long.TryParse(HintFile.Read(_file), CultureInfo.InvariantCulture, out var stored) && stored < origin.Revision;
+        long.TryParse(HintFile.Read(_file), CultureInfo.InvariantCulture, out var stored)
+            ? stored < origin.Revision
+            : BestEffort.Read(() => File.Exists(_file) && CheckedFile.ReadBytes(_file) is null);
 
     private void Store(long revision)
     {
