@@ -27,6 +27,7 @@ public sealed class PacemakerSwitchTests : IToolRunner
     private string _saved = "";
     private string _watchdogObstacle = "";
     private bool _isStopped;
+    private int _staleReadings;
     private int? _failingChange;
     private string? _failingName;
 
@@ -180,8 +181,7 @@ public sealed class PacemakerSwitchTests : IToolRunner
         return line.Split(' ') switch
         {
             ["cibadmin", "--query", ..] => _isStopped ? _saved : _cib.ToString(),
-            // The disk lags behind by one reading.
-            ["cat", ..] => Interlocked.Exchange(ref _saved, Configuration()),
+            ["cat", ..] => ReadDisk(),
             ["for", ..] => string.Concat(_cib.Cib.Guests.Select(g => $"<domain><name>{g.Id}</name></domain>\0")),
             [.., "--check"] => _watchdogObstacle,
             ["akkaha", "fence", ..] => Change("fence test", () => { }),
@@ -200,6 +200,13 @@ public sealed class PacemakerSwitchTests : IToolRunner
     private void AssertStays(string guest, string why) => Assert.Contains(
         why, _printed.Single(line => line.StartsWith($"Stays with Pacemaker: {guest}.", StringComparison.Ordinal)),
         StringComparison.Ordinal);
+
+    // The disks lag behind for more than one round of readings.
+    private string ReadDisk()
+    {
+        _staleReadings = _saved == Configuration() ? 0 : _staleReadings + 1;
+        return _saved = _staleReadings > _hosts.Length ? Configuration() : _saved;
+    }
 
     private string Configuration() => new XElement("cib", _cib.Root.Element("configuration")).ToString();
 
