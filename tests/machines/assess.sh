@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2016,SC2154
 # What the tests of 'akkaha assess' share. Only pve1 has the program, and only unpacked.
 report="$MACHINES/assessment.json" mistakes=0
 unpacked=/opt/unpacked/usr/lib/akkaha
