@@ -47,14 +47,14 @@ remarks() {
   [ "$found" = "$*" ] || mistake "expected the remarks '$*', got '$found'"
 }
 
-# Files, mounts and guests. Logs grow with each login, a manager keeps rewriting its status, and libvirt caches
+# Files, mounts and guests. Logs grow with each login, a manager keeps rewriting its status and queues, and libvirt caches
 # what it is asked about QEMU.
 inventory() {
   for node in pve1 pve2 pve3; do
     on "$node" bash <<'END'
 hostname
 find / /tmp /dev/shm -xdev \( -path /var/log -o -path /var/lib/wtmpdb -o -path /var/lib/pve-cluster -o -path /var/lib/rrdcached \
-  -o -path /var/cache/libvirt \) -prune -o -type f -printf '%p %s %T@ %m %U\n' -o -print | sort
+  -o -path '/dev/shm/qb-*' -o -path /var/cache/libvirt \) -prune -o -type f -printf '%p %s %T@ %m %U\n' -o -print | sort
 find /run -xdev \( -path /run/systemd -o -path /run/user -o -path /run/log \) -prune -o -print | sort
 [ ! -d /etc/pve ] || find /etc/pve -type f -name '*.c[of]*' ! -name '*.tmp.*' -exec md5sum {} + | sort
 cut -d' ' -f5 /proc/1/mountinfo | grep -v ^/run/user | sort
