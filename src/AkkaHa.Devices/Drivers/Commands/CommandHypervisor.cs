@@ -23,6 +23,9 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     // Long enough for a transient error to pass, and short compared with a guest's start on another node.
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(200);
 
+    // Every change of one guest lists all, so adding many would ask about each of them again and again.
+    private static readonly TimeSpan SightingLasts = TimeSpan.FromSeconds(1);
+
     private readonly GuestCommands _commands;
     private readonly CommandSettings _settings;
     private readonly IToolRunner _tools;
@@ -569,10 +572,9 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         return (status, status is GuestStatus.Unknown or GuestStatus.Failed ? problem : "");
     }
 
-    // Every change of one guest lists all. The monitor polls those that run, and reports their exits.
     private async Task<GuestStatus> ListedStatusAsync(GuestRecord record, CancellationToken cancellationToken) =>
         record.HasStarted && SlotOf(record.Definition.Id) is { Runs: true, SeenRunning: { } seen }
-        && seen.Token == record.Token && _time.GetElapsedTime(seen.At) < 2 * _settings.MonitorInterval
+        && seen.Token == record.Token && _time.GetElapsedTime(seen.At) < SightingLasts
             ? GuestStatus.Running
             : (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status;
 

@@ -77,7 +77,8 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     public async Task A_listing_does_not_ask_about_a_guest_that_was_just_seen_running()
     {
         await _hypervisor.DisposeAsync();
-        _hypervisor = Make(new ExecCommands([_folder["guest"]]), TimeSpan.FromHours(1));
+        var settings = new CommandSettings(_folder["run"]) { MonitorInterval = TimeSpan.FromHours(1) };
+        _hypervisor = new(new ExecCommands([_folder["guest"]]), settings, Real.Tools, new StillClock());
         await StartAsync();
         _folder.Write("mute", "");
 
@@ -214,12 +215,12 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         }
     }
 
-    private CommandHypervisor Make(GuestCommands commands, TimeSpan? monitorInterval = null) => new(
+    private CommandHypervisor Make(GuestCommands commands) => new(
         commands,
         new CommandSettings(_folder["run"])
         {
             SecondDirectory = _folder["boot"],
-            MonitorInterval = monitorInterval ?? TimeSpan.FromMilliseconds(100),
+            MonitorInterval = TimeSpan.FromMilliseconds(100),
             KillTimeout = Real.Patience,
         },
         Real.Tools,
@@ -233,4 +234,9 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     private Task<GuestExit> NextExit() => _exits.Reader.ReadAsync().AsTask().WaitAsync(Real.Patience);
+
+    private sealed class StillClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+    }
 }
