@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play the tools.
 
-Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9 (docs/proxmox.md).
+Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9.
 VM backups follow its sources. hangfs.c adds the blocked writes of an isolated node.
 The files NODE/offline and NODE/no-corosync take a node out of corosync; the second since the start of its pmxcfs.
 NODE/stopping says that it is shutting down. The file 'calls' lists the runs of jobs and the rollbacks.
