@@ -44,7 +44,8 @@ internal sealed class NodeProps(NodeContext context)
 
     public Props Resolver()
     {
-        // All members must choose the same side. One of 0.5.0 ignores the storage, and has no zones either.
+        // All members must choose the same side, and those of 0.5.0 ignore the storage. So it counts only in a cluster
+        // with zones, which 0.5.0 does not have.
         Func<bool> lacksStorage = () => !_settings().Zones.IsEmpty && _guard.Freeze is { LacksStorage: true };
         return Props.Create(() => new ResolverActor(_node, _fencing, context.Resolver, lacksStorage));
     }

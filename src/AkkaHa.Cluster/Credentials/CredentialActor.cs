@@ -23,7 +23,8 @@ internal sealed class CredentialActor : TimedActor
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IntervalUntilCurrent = TimeSpan.FromMilliseconds(250);
 
-    // The CRM sends a revocation before its reply to the operator, and that reply may need a revoked connection.
+    // The delay before revoked connections are closed. The CRM's reply to the operator follows the revocation, and may
+    // need such a connection.
     private static readonly TimeSpan TimeToReply = TimeSpan.FromSeconds(1);
 
     private readonly LocalNode _node;

@@ -92,7 +92,8 @@ internal sealed class CommandIntake(
             return;
         }
 
-        // Concurrent commands may be proposed first. Without their disks, each one would make all others start over.
+        // Also inspect the disks of concurrent commands. Otherwise each one that is proposed would make all the others
+        // repeat their inspection.
         var others = _inspecting.Values.SelectMany(uses => uses);
         List<DiskUse> disks = [.. needed, .. others.ExceptBy(needed.Select(Place), Place)];
         _inspecting[submit] = needed;

@@ -38,7 +38,7 @@ internal sealed class CrmEvents(
         var begun = log.Committed.Outages is [.., var last] && last.Id == entry.Index ? last : null;
         foreach (var record in committed.IsApplied ? EventTexts.Of(entry, committed.Before, log.Committed) : [])
         {
-            // The announcer reports the loss. Only a cluster with older nodes keeps no record of it.
+            // If the loss began an outage, OutageAnnouncer reports it. A cluster with older nodes records no outages.
             if (begun is not null && record.Kind == EventKinds.NodeLost)
                 continue;
             crm.Events.Tell(begun is { Cause: OutageCause.Storage } ? Beginning(begun, record) : record);

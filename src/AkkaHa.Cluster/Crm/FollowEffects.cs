@@ -88,7 +88,8 @@ internal sealed class FollowEffects(
     /// <summary>Returns false if the command does not concern the platform, and can be proposed at once.</summary>
     public bool TryHold(ImmutableArray<LogCommand> commands, IActorRef asker, Action propose)
     {
-        // A node removes a guest that was destroyed. The entry with its id may be a new guest's by now.
+        // A node's removal of a destroyed guest is not written to the platform's files: the entry with that id may
+        // belong to a new guest by now.
         if ((log.Projected.Followed is null && _isManager != true) || commands[^1] is RemoveResource { OptsOut: false })
             return false;
         var (before, after) = (log.Projected, commands.Aggregate(log.Projected, WhatIf.Apply));

@@ -10,8 +10,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>
-/// Records the events and alerts of outages. The log notes each alert only after the other nodes have had time to get
-/// their copies of it, so the next CRM raises what this one may have taken with it.
+/// Records the events and alerts of outages. An alert is noted in the log only after the other nodes have had time to
+/// copy it. So if this CRM dies before that, the next one raises the alert again.
 /// </summary>
 internal sealed class OutageAnnouncer(CrmContext crm, CrmLog log)
 {

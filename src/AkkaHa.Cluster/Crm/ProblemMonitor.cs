@@ -51,7 +51,7 @@ internal sealed class ProblemMonitor(
     {
         var status = rawStatus();
         var given = (status.IsStale ? [] : verdicts.OfEachNode(observer.Current())).ToDictionary(v => v.Id);
-        // What the last poll found may be over.
+        // The last poll's verdict problems are stale if no current verdict needs attention.
         var findings = status.Findings.Concat(given.Values.Any(verdict => verdict.NeedsAttention) ? _ofVerdicts : []);
         return status.WithFindings(findings.Where(_history.IsListed)) with
         {

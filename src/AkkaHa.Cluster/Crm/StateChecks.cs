@@ -17,7 +17,9 @@ internal sealed class StateChecks(CrmContext crm, CrmLog log, CrmObserver observ
     /// <summary>Whether a majority has the CRM's state, so that it may be copied to an empty replica.</summary>
     public bool IsConfirmed => _comparison?.IsConfirmed(log.Leader!) != false;
 
-    /// <summary>Whether an order may be sent: it creates no guest from a record that no majority has.</summary>
+    /// <summary>
+    /// Whether an order may be sent. One that creates a guest waits until a majority has confirmed the guest's record.
+    /// </summary>
     public bool Allows(Order order) => order is not (Order.Start or Order.Receive)
         || _comparison?.IsConfirmed(log.Leader!, StateDigests.PartOf(order.Id)) != false;
 

@@ -26,7 +26,7 @@ internal sealed class FingerprintMonitor(DiskFingerprinter fingerprinter)
         var found = await fingerprinter.ReadAsync(due).ConfigureAwait(false);
         var next = Disks.RemoveRange(Disks.Keys.Except(guests.Select(guest => guest.Id)));
 
-        // A guest without a result keeps its last one: the lock of a dead node can block the header of its image.
+        // A guest without a result keeps its last fingerprints, since a dead node's lock can block reading its image.
         foreach (var guest in due.Where(guest => found.ContainsKey(guest.Id)))
         {
             var (disks, committed) = (found[guest.Id], guest.Data.Disks);

@@ -133,7 +133,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
             throw new IOException("no CRM answers");
         var refill = node.Time.GetElapsedTime(_refilledAt) / _updateInterval;
         (_updatesLeft, _refilledAt) = (Math.Min(UpdateBurst, _updatesLeft + refill), node.Time.GetTimestamp());
-        // Only an administrator changes its disks, and a failover needs them.
+        // A change of disks bypasses the rate limit: a failover needs it, and the guest cannot cause it.
         if (_updatesLeft < 1 && update.Definition.Disks.SequenceEqual(guest.Definition.Disks))
             throw new IOException("it changes too often, so updates are delayed");
         var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}", SkipsAdmission = true };

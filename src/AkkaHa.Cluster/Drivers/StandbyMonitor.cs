@@ -22,7 +22,8 @@ internal sealed class StandbyMonitor(
     // An update changes the host for a while, and a trial in the middle of it proves nothing.
     private static readonly TimeSpan _settle = TimeSpan.FromSeconds(2);
 
-    // A failover needs the CPUs and the hypervisor itself. A start that hangs must not hide its cause, though.
+    // A trial waits for real starts, which need the CPUs and the hypervisor. The wait is limited, because the trial
+    // may explain why a start hangs.
     private static readonly TimeSpan _yieldToStarts = TimeSpan.FromMinutes(1);
 
     private ImmutableSortedDictionary<string, TrialHistory> _trials = drivers.Keys

@@ -13,7 +13,7 @@ internal sealed class EventFeed(NodeName self)
 {
     private const int MaxBatch = 200;
 
-    // Each peer keeps the copies of all nodes together, so one node's past must not displace the others'.
+    // A peer keeps all nodes' copies in one limited list, so one node's old events must not displace the others'.
     private const int MaxBacklog = 2000;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);

@@ -33,7 +33,9 @@ internal sealed record RecordEvent(string Kind, string Subject, string Text, Epo
     /// <summary>Null for that of its kind.</summary>
     internal Severity? Severity { get; init; }
 
-    /// <summary>When an earlier CRM may have recorded it. It is dropped if this node knows of that.</summary>
+    /// <summary>
+    /// The time at which an earlier CRM may have recorded this event. It is dropped if this node has that record.
+    /// </summary>
     internal DateTimeOffset? MayBeRecordedAt { get; init; }
 
     internal RecordEvent AsDrill() =>
@@ -59,10 +61,10 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
 
     private static readonly TimeSpan FlushInterval = TimeSpan.FromMilliseconds(200);
 
-    // Only commands and alerts are copied at once, so that a failover's other events travel together, and after it.
+    // Commands and alerts are copied at once. Other events are batched, so that copying does not delay a failover.
     private static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(1);
 
-    // Until the others know that a new alert has left, they would send it again if this node stopped.
+    // Report a delivery quickly. Until the others know of it, they would repeat the alert if this node stopped.
     private static readonly TimeSpan DeliveryPoll = TimeSpan.FromMilliseconds(50);
 
     // From an entry's proposal to its event, and between two nodes' clocks.

@@ -11,7 +11,7 @@ internal sealed class EventSharing(LocalNode node, AlertDesk alerts, IActorConte
 {
     private readonly SortedDictionary<NodeName, EventFeed> _feeds = [];
 
-    // A reply to an earlier actor must not match.
+    // Starts from the clock, so that a reply to an earlier actor matches no message of this one.
     private long _number = actor.System.Scheduler.MonotonicClock.Ticks;
 
     public bool IsBusy => alerts.IsBusy || _feeds.Values.Any(feed => feed.AwaitsReply);

@@ -222,7 +222,8 @@ internal sealed partial class FenceTestActor : TimedActor
                 + $"correct the secret or the account, then run: akkaha fence test {use.Node}"
             : $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}";
 
-    // Only other nodes switch this one's power, and a host often cannot reach its own BMC. An answer counts all the same.
+    // A host often cannot reach its own BMC, which is harmless because only other nodes switch its power. A refused
+    // login is still a failure.
     private bool IsOwnAndUnreachable(FenceTestResult result) =>
         result.Node == _node.Self && _node.Nodes.Count > 1 && result.Power == PowerState.Unknown.Word()
         && _fencing.DevicesOf(result.Node).Find(device => device.Name == result.Device)

@@ -14,7 +14,9 @@ internal static class LevelRoles
     public static FeatureLevel Read(IReadOnlySet<string> roles) =>
         UpTo(FeatureLevel.Current).LastOrDefault(level => roles.Contains(RoleOf(level)));
 
-    /// <summary>Whether a member is too old to share a cluster with this node, which a test may make as old.</summary>
+    /// <summary>
+    /// Whether a member is too old to share a cluster with this node. Tests can give this node an old level too.
+    /// </summary>
     public static bool IsOutdated(Member member, Akka.Cluster.Cluster cluster) =>
         Read(member.Roles) < FeatureLevel.Oldest && Read(cluster.SelfRoles) >= FeatureLevel.Oldest;
 

@@ -30,7 +30,8 @@ internal sealed class MembershipObserver : TimedActor
         ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences)
         : INoSerializationVerificationNeeded;
 
-    // The resolver repeats that a member is missing. An older notice is of an earlier silence.
+    // The resolver repeats its notice while a member is missing. One that is older than this is about an earlier
+    // outage.
     private static readonly TimeSpan SilenceValidity = TimeSpan.FromSeconds(5);
 
     private readonly LocalNode _node;

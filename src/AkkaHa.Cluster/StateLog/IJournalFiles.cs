@@ -10,7 +10,9 @@ internal interface IJournalFiles
     /// <summary>Why the journal must not be used; null while no damage is known. It never blocks.</summary>
     string? Damage { get; set; }
 
-    /// <summary>Reads all records, and sets <see cref="Damage"/> if it finds any. A failing disk is none.</summary>
+    /// <summary>
+    /// Reads all records, and sets <see cref="Damage"/> if one is damaged. A failing disk does not count as damage.
+    /// </summary>
     Task CheckAsync();
 
     /// <summary>Sets the files aside, and starts a journal with this snapshot. Returns whether that worked.</summary>

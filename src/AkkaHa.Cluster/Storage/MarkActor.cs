@@ -91,7 +91,8 @@ internal sealed class MarkActor : TimedActor
 
     private void OnHeard(KnownMarks heard)
     {
-        // Members are of one cluster, and a node without a vote has no replica that would name it.
+        // Adopt the sender's cluster id if this node has none. A node without a vote always does, since it has no
+        // replica to tell it the id, and all members belong to one cluster.
         if (Memory.Cluster == Guid.Empty || !_node.Voters.Contains(_node.Self))
             Join(heard.Cluster);
         if (heard.Cluster != Memory.Cluster)

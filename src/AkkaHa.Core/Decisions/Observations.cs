@@ -55,8 +55,8 @@ internal sealed partial record Observations
         ImmutableSortedDictionary<NodeName, FeatureLevel?>.Empty;
 
     /// <summary>
-    /// The nodes whose uplink has been down, or was until a moment ago, for so long that all others would have reported
-    /// it too.
+    /// The nodes whose uplink is down, or has only just returned. The outage must have lasted long enough for the
+    /// other nodes to report a common failure.
     /// </summary>
     internal ImmutableSortedSet<NodeName> WithoutUplink { get; init; } = [];
 

@@ -64,7 +64,7 @@ internal sealed record GuestHold(
     {
         { DeniedAsOf: not null } => HoldEnd.Denied,
         not { MayHold: true } => HoldEnd.NotPermitted,
-        // The missing entries may have started the guests elsewhere, and no voter would deny this boot for it.
+        // The log has lost entries, which may have started the guests elsewhere. No voter would then deny this boot.
         _ when state.GapEpoch != GapEpoch => HoldEnd.LogGap,
         _ when now >= Until => HoldEnd.TimedOut,
         _ => null,

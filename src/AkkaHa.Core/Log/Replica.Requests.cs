@@ -73,9 +73,9 @@ internal sealed partial record Replica
     private bool IsOfNewerGeneration(RequestHeader header) =>
         header.Configuration.Generation > (Log.Configuration?.Generation ?? 0);
 
-    // A leader elected on a log without this replica's uncommitted configuration is about to truncate it. That is
-    // allowed within a generation and for a newer epoch than the one that wrote it, or the replica could never catch
-    // up.
+    // A leader whose log lacks this replica's uncommitted configuration is about to truncate it. Allow that if the
+    // generation is the same and the leader's epoch is newer than that entry's. Otherwise the replica could never
+    // catch up.
     private bool MayReplaceKnownConfiguration(ReplicaRequest request) =>
         request is Append or InstallSnapshot
         && (Heard is not { } heard || request.Header.Configuration >= heard.Version)

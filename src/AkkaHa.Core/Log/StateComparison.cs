@@ -100,7 +100,8 @@ internal sealed class StateComparison(TimeSpan interval, Func<NodeName, bool> ca
     private static bool AreEqual(StateCompared one, StateCompared other) =>
         AreComparable(one, other) && one.Differences.SequenceEqual(other.Differences);
 
-    // A state that equals the leader's does so after every later entry. Other checksums change with the entries.
+    // Two answers are comparable at the same index. One that equals the leader's state is comparable at any index,
+    // since it stays equal after every later entry.
     private static bool AreComparable(StateCompared one, StateCompared other) =>
         one.Index == other.Index || one.Differences.IsEmpty || other.Differences.IsEmpty;
 

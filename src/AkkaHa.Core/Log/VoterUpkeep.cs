@@ -64,8 +64,8 @@ internal static class VoterUpkeep
                 || leader.Voters.Values.All(v => v.Learner is not null || v.Match >= leader.CommitIndex));
     }
 
-    // A damaged journal may hold the last copy of something. So it is given up only when the others could commit its
-    // replacement now, and the previous one has caught up.
+    // A damaged journal may hold the only copy of some entries. So it is replaced only when the other voters could
+    // commit that now, and the previously replaced voter has caught up.
     private static IEnumerable<LearnerFound> NextDamaged(Leader leader, Configuration configuration, TimeSpan now)
     {
         var responsive = leader.Voters.Values.Where(v => leader.IsResponsive(v.Voter.Node, now)).ToList();

@@ -24,7 +24,9 @@ internal static class SilentVotes
         ImmutableSortedSet<NodeName> reached, ImmutableSortedSet<NodeName>? silent) =>
         silent is null ? reached : reached.Except(silent);
 
-    /// <summary>The voters that cannot write. Their replicas still respond, until the next entry.</summary>
+    /// <summary>
+    /// The voters whose disks cannot be written. Their replicas still respond until the next entry arrives.
+    /// </summary>
     public static IEnumerable<NodeName> Unwritable(
         IReadOnlyDictionary<NodeName, NodeReport> reports, IEnumerable<NodeName> voters) =>
         voters.Where(voter => reports.GetValueOrDefault(voter) is { Standby.CannotVote: true });

@@ -10,7 +10,9 @@ internal static class VoteProblems
 {
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(30);
 
-    /// <summary>The new nodes that the CRM is about to give their vote, so that its lack is no problem.</summary>
+    /// <summary>
+    /// The nodes that have just joined. The CRM is about to give them a vote, so lacking one is not a problem.
+    /// </summary>
     public static IEnumerable<NodeName> JustJoined(
         IEnumerable<NodeName> joining, IReadOnlyDictionary<NodeName, TimeSpan> reachedSince, TimeSpan now) =>
         joining.Where(node => !reachedSince.TryGetValue(node, out var since) || now - since < JoinTime);

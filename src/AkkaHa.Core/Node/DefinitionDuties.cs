@@ -44,7 +44,9 @@ internal static class DefinitionDuties
         return isLeftAlone || resource.Occupies(self) ? DefinitionDuty.Wait : DefinitionDuty.Drop;
     }
 
-    /// <summary>Whether the other nodes judge again what binds the guest, because its own node no longer can.</summary>
+    /// <summary>
+    /// Whether the other nodes must recheck if the guest is bound to its node, because that node is gone.
+    /// </summary>
     public static bool NeedsReview(ResourceRecord resource, IReadOnlyDictionary<NodeName, HostState> hosts) =>
         resource.Definition.Driver is { BoundBecause: not null, Source: { } source }
         && resource.LastNode == source && hosts.GetValueOrDefault(source, HostState.Member) != HostState.Member;

@@ -26,9 +26,8 @@ internal sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool M
     public bool MayBeNeeded { get; init; }
 
     /// <summary>
-    /// Decides by the log. Of voters that stop at the same time, each counts on those that the log records after it,
-    /// and not on those before it. So two never leave because each expects the other to stay, and never wait for each
-    /// other.
+    /// Decides from the log. If several voters stop at once, each may rely only on those whose stop is logged after
+    /// its own. So two never leave because each expects the other to stay, and never wait for each other.
     /// </summary>
     /// <param name="committed">The committed state, including this node's stop if that is to be logged.</param>
     /// <param name="members">The reachable members, including this node.</param>

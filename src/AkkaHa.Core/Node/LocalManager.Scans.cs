@@ -195,8 +195,8 @@ internal sealed partial record LocalManager
             return hasHalted ? next.Do(new LocalEffect.Halted(id, guest)) : next.Do();
         }
 
-        // Nothing resumes a copy that a start left paused after all known copies had exited, and it keeps the disks
-        // locked.
+        // A start has left this copy paused after all known copies had exited. Nothing will resume it, and it keeps
+        // the disks locked.
         if (guest.IsUnbegun)
             return Waiting.ContainsKey(id) || known is { IsReleased: false } ? Do() : Do(new LocalEffect.LeftOver(id));
         // A migration source or leftover that is slow to exit is not a manually started guest.

@@ -91,7 +91,8 @@ internal sealed class Auditor
             .Where(s => s.Value.IsSecond && s.Value.HoldsIn(state) && IsAnswered(s.Key, s.Value, reports))
             .Select(s => s.Key)];
 
-    // The timeout is for a node that reports but cannot scan. Reports that packet loss has delayed are merely old.
+    // Time in which a node's reports do not arrive, as under packet loss, does not count towards the scan timeout.
+    // That timeout is meant for a node that reports but cannot scan.
     private void DiscountSilence(Observations seen)
     {
         bool IsSilent(NodeName node) => _audited.GetValueOrDefault(node)?.Sequence == seen.Reports[node].Sequence;
@@ -107,8 +108,9 @@ internal sealed class Auditor
         && (_auditedAt - poll.Since >= ScanTimeout || !YetToScan(id, poll, reports).Any());
 
     /// <summary>
-    /// The nodes that report a copy from cached state: no event notifies them when a manual migration pauses it. A
-    /// round above the newest is another CRM's.
+    /// The nodes that report a live copy, but have not scanned since the poll. Their cached state may be wrong, since
+    /// no event announces that a manual migration has paused a guest. A round above this auditor's newest was
+    /// requested by another CRM.
     /// </summary>
     private IEnumerable<NodeName> YetToScan(ResourceId id, Poll poll, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
         from report in reports.Values

@@ -108,7 +108,7 @@ internal static class Copies
         List<AdoptGuest>? found = null;
         foreach (var view in nodes.Alive(resource.Id))
         {
-            // A boot with an unanswered order stays in may-run. Only then does a lower token mean a stale report.
+            // A lower token marks a stale report only if the boot has an unanswered order, which keeps it in may-run.
             if (view is { Node: { IsOnline: true, Session: { } session } }
                 && view.Report!.Of(resource.Id) is { State: GuestState.Running } guest
                 && (guest.Token >= resource.Token || !resource.MayRun.Contains(session.Boot))

@@ -13,7 +13,7 @@ internal sealed class Balancer
 {
     private const float MemoryCeiling = 0.9f;
 
-    // A move that closes less of the tolerance than this is not worth a migration.
+    // The smallest gain that is worth a migration, as a fraction of the tolerance.
     private const double SmallestGain = 0.025;
 
     // Bounds the time for checking N+1 after every move, counted in placed guests.
@@ -38,7 +38,8 @@ internal sealed class Balancer
         var round = new PlacementRound(state, seen, settings);
         var optimistic = Create();
         var plan = optimistic.Run();
-        // Spreading guests rarely costs N+1, so it is checked move by move only if the result fails.
+        // Spreading guests rarely takes away a failover target (N+1). So only the finished plan is checked, and each
+        // single move only if that check fails.
         if (plan.Moves.IsEmpty || Stranded(optimistic._state, optimistic._round).ToList() is not [_, ..] stranded)
             return plan;
         var careful = Create();

@@ -18,7 +18,7 @@ internal sealed record SkippedGuest(string Name, NodeName Node, SkipKind Kind, s
 /// </summary>
 internal sealed class AutoProtection
 {
-    // An attempt changes the guest's autostart, and then changes it back.
+    // Retries are rare, because each failed attempt changes the guest's autostart and changes it back.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
 
     // Longer than most installations. After that, someone has probably forgotten the CD.

@@ -24,7 +24,7 @@ internal static class InputLimits
     {
         AddResource c => OfGuest(c.Definition, null)
             ?? OfCount("guests", state.Resources.Count, state.Resources.ContainsKey(c.Definition.Id)),
-        // What a guest has already must be recorded, whatever it is.
+        // An update that a node has read from its platform is a fact, so it is recorded even beyond the limits.
         SetResource c when DriverRefusals.IsUpdate(state, c) => null,
         SetResource c => OfGuest(c.Definition, state.Resources.GetValueOrDefault(c.Definition.Id)?.Definition),
         PutGroup c => OfCount("groups", state.Groups.Count, state.Groups.ContainsKey(c.Group.Name)),

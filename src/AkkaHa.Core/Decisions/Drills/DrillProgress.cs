@@ -35,7 +35,8 @@ internal static class DrillProgress
         {
             DrillKind.Maintenance or DrillKind.Migrate => true,
             DrillKind.Storage => seen.ReportOf(node)?.Storages.Values.All(s => s.IsUp) == true,
-            // If the fault never reached the node, the session is the same, and only its duration ends it.
+            // A new session shows that the fault is over. If the fault never reached the node, its session stays the
+            // same, so wait until the fault's duration has passed.
             DrillKind.Crm or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
                 drill.StruckAt is not { } struck || node.Session != drill.StruckSession
                 || seen.Clock - struck > drill.Lasts || seen.DrillProblem?.Drill == drill.Index,
@@ -69,7 +70,9 @@ internal static class DrillProgress
                 + "check its driver and the firmware's settings";
     }
 
-    /// <summary>A drill that moved no guest to another node has shown nothing. That of the CRM moves none.</summary>
+    /// <summary>
+    /// Reports a drill that moved no guest to another node, since it has tested nothing. A CRM drill is exempt.
+    /// </summary>
     public static IEnumerable<string> IdleIssues(Drill drill, StepDrill last)
     {
         var hasMoved = drill.Guests.Concat(last.Recovered).Any(guest => guest.To is { } to && !drill.Hits(to));

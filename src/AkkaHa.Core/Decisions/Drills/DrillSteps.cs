@@ -248,7 +248,7 @@ internal static class DrillSteps
         && (Moves(r, drill.Node) || IsStillSent(state, r, drill.Node, seen)
             || (r.Owner?.Node == drill.Node && (drill.KeepsOff(r, drill.Node) || r.Actual != ActualState.Started))));
 
-    // The log releases a migration's source on its target's word, a moment before the source's process has exited.
+    // The log releases a migration's source when the target confirms, a moment before the source's process exits.
     private static bool IsStillSent(ClusterState state, ResourceRecord resource, NodeName node, Observations seen) =>
         seen.ReportOf(state.Nodes[node])?.Of(resource.Id) is { State: GuestState.Sending or GuestState.AtSwitchOver };
 

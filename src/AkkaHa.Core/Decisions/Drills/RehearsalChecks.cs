@@ -53,7 +53,7 @@ internal static class RehearsalChecks
             .Find(each => each.Node != home && (wanted is null || each.Node == wanted));
         if (target is null)
             return (null, "there is no other node");
-        // The guests that it is kept together with would fail over too.
+        // A rule that keeps it together with other guests is no obstacle, since those would fail over too.
         var hasRoom = target.Obstacle is Obstacle.None or Obstacle.Together;
         return (target.Node, hasRoom ? null : $"{target.Node} cannot take a copy: {target.Refusal}");
     }

@@ -26,7 +26,8 @@ internal static class Admissions
             state.Nodes.TryGetValue(name, out var node);
             if (node?.IsMachine(report.Identity) == false)
             {
-                // It occupies the node's place in the membership, so the host that runs the guests would not be missed.
+                // Another machine has joined under this node's name, and hides the absence of the host that runs the
+                // guests. So that host is declared lost here.
                 if (node is { IsOnline: true, Admitted: { } admitted } && admitted != report.Session.Boot)
                 {
                     yield return new LoseNode(admitted, $"another machine has joined as {name}")

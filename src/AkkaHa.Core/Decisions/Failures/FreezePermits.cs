@@ -63,7 +63,7 @@ internal sealed class FreezePermits
                 AllowsHold = true,
                 AllowsWritesFirst = committed.FeatureLevel >= FeatureLevel.Release06,
                 Migrating = migrating.Intersect(guests),
-                // An empty node keeps terms that suit the guests that it may get.
+                // A node without guests covers the storages of all guests, since it may get any of them.
                 Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),
             };
     }

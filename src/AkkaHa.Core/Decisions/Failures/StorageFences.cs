@@ -74,7 +74,8 @@ internal static class StorageFences
 
     private static ImmutableList<DiskDefinition>? FenceableDisks(ResourceRecord guest, ManagerSettings settings)
     {
-        // Such a definition lists only the disks on probed storages, and does not show which ones the kernel maps.
+        // A shared platform's definition omits disks on unprobed storages, and does not show which disks the kernel
+        // maps. So only the platform can say whether the guest is fenceable.
         if (guest.Definition.Driver is { IsShared: true, Platform: not { IsFenceable: true } })
             return null;
         ImmutableList<DiskDefinition> written =

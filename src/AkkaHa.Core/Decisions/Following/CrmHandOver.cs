@@ -4,8 +4,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Following;
 
 /// <summary>
-/// Decides when a CRM that cannot use the platform's files resigns, so that one which can serves the requests. Its
-/// successor may be cut off too, and then does the same: a node that has resigned is the last in line.
+/// Decides when a CRM resigns because it cannot use the platform's files, so that another node serves the requests. If
+/// the successor is cut off too, it resigns as well. A node that has resigned is the last candidate.
 /// </summary>
 internal static class CrmHandOver
 {

@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Following;
 
-/// <summary>The commands that make the state agree with the configuration, and what is left that does not.</summary>
+/// <summary>The commands that make the state agree with the configuration, and the differences that remain.</summary>
 internal sealed record FollowPlan(IReadOnlyList<ImmutableArray<LogCommand>> Batches, ImmutableList<Problem> Problems);
 
 /// <summary>
@@ -39,7 +39,7 @@ internal static class Follower
         var rules = new RuleFollower(proposals, config, followed, problems);
         var guests = new GuestFollower(proposals, config, rules, problems, onStorages);
 
-        // A rule that has gone must not refuse what replaces it, and a new one needs its guests.
+        // The order matters: a deleted rule could conflict with its replacement, and a new rule needs its guests.
         rules.RemoveStaleRules();
         rules.PutGroups();
         var retired = guests.Follow(followed.Retired);

@@ -24,7 +24,8 @@ internal sealed class GuestFollower(
         // A guest that gets the id of a destroyed one inherits nothing.
         retired = retired.RemoveAll(guest =>
             (proposals.Seen.Clock - guest.At).Duration() >= Retention || !config.Exists(guest.Definition.Id));
-        // A guest that was listed again after a removal in mid-migration would be adopted on the node that it has left.
+        // A migrating guest is removed only after its migration. If it were listed again meanwhile, it would be
+        // adopted on the node that it has left.
         var unlisted = State.Resources.Values.Where(IsCovered).Where(guest => !config.Guests.ContainsKey(guest.Id));
         foreach (var guest in unlisted.Where(guest => guest.Migration is null))
             retired = Remove(guest) is { } gone ? retired.Add(gone) : retired;
@@ -75,7 +76,8 @@ internal sealed class GuestFollower(
 
     private bool IsManaged(ResourceId id) => State.Resources.GetValueOrDefault(id) is { Removed: false };
 
-    // A replica is older than the disks on that node, and nothing is gained by giving those up before a start.
+    // A guest with replicated disks stays on its dead node until it is started: moving it earlier would give up the
+    // newer disks there for nothing.
     private bool HasLostItsNode(ResourceRecord guest) =>
         guest is { LastNode: { } home, Definition.Driver.AcceptsDataLoss: false } && !config.Online.Contains(home)
         && State.Nodes.GetValueOrDefault(home) is

@@ -45,7 +45,8 @@ internal sealed record ListedGuest(ResourceId Id, ListedState State)
     };
 
     /// <summary>
-    /// The platform's word for a state. Its <c>disabled</c> would stop a guest that AkkaHa's leaves alone.
+    /// The platform's name for a requested state. AkkaHa's <c>disabled</c> maps to <c>ignored</c>, because the
+    /// platform's <c>disabled</c> would stop the guest.
     /// </summary>
     public static ListedState StateOf(RequestedState requested) => requested switch
     {
@@ -132,7 +133,7 @@ internal sealed record HaConfig
     public static bool HaveSameNodes(ResourceGroup one, ResourceGroup other) =>
         (one.Restricted, one.Avoids) == (other.Restricted, other.Avoids) && Ranks(one).SequenceEqual(Ranks(other));
 
-    /// <summary>Each node with the number of distinct priorities that are no better than its own.</summary>
+    /// <summary>Renumbers a group's priorities: the least preferred nodes get 1, and better ones count up.</summary>
     public static IEnumerable<(NodeName Node, int Rank)> Ranks(ResourceGroup group) =>
         group.Nodes.Select(node => (node.Key, group.Nodes.Values.Distinct().Count(other => other >= node.Value)));
 

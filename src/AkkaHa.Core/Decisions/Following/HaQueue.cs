@@ -48,7 +48,7 @@ internal static class HaQueue
                 states[stop.Id] = ListedState.Stopped;
         }
 
-        // A timed 'ignored' that ends in 'disabled' needs no other word in the file.
+        // A timed 'ignored' that ends in 'disabled' changes nothing in the file, which lists both as 'ignored'.
         states.RemoveRange([.. states.Where(each => each.Value == ListedState.Ignored).Select(each => each.Key)]);
         return new(due, states.ToImmutable());
     }

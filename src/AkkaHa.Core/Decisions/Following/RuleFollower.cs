@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Following;
 
-/// <summary>Follows a platform's groups and rules. Those that it has never had are AkkaHa's own, and stay.</summary>
+/// <summary>Follows a platform's groups and rules. Those that exist only in AkkaHa are kept.</summary>
 internal sealed class RuleFollower(Proposals proposals, HaConfig config, FollowedHa before, List<Problem> problems)
 {
     private readonly HashSet<GroupName?> _usedBefore =
@@ -71,7 +71,7 @@ internal sealed class RuleFollower(Proposals proposals, HaConfig config, Followe
             {
                 Name = known?.Name ?? listed.Name,
                 Nodes = listed.Nodes.RemoveRange(listed.Nodes.Keys.Where(node => !State.KnowsNode(node))),
-                // A rule has no failback of its own. Each of its guests has.
+                // The platform's rules have no failback setting, because there it is set for each guest.
                 Failback = config.UsesRules ? known?.Failback ?? true : listed.Failback,
             };
             if (group.Nodes.IsEmpty && !group.Avoids)

@@ -82,7 +82,8 @@ internal static class NextStep
                 && Copies.IsOrphanedTarget(resource, view!.Report!) => new OrderStop(resource.Id),
             // While a start waits for a slow hypervisor, an operator may start the guest elsewhere.
             ActualState.Starting when owner is not null && WasStartedManually(resource, nodes) => new OrderStop(resource.Id),
-            // It was restored or started on another node, which can only be adopted once this one has let it go.
+            // The saved guest was restored or started on another node. That copy can be adopted only after the owner
+            // has released the guest.
             ActualState.Started when answer is { Operation.Kind: OperationKind.Saved } && resource.IsWanted
                 && RunsBesideOwner(resource, nodes) => new OrderStop(resource.Id),
             ActualState.Started when answer is { Operation.IsManagedSave: true } && resource.IsWanted

@@ -12,7 +12,7 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// </summary>
 internal static class DaemonStops
 {
-    // A daemon repeats its request until it may go, and is no member a few seconds later.
+    // A stopping daemon repeats its request until it may exit, and leaves the membership a few seconds later.
     private static readonly TimeSpan RequestLifetime = TimeSpan.FromSeconds(10);
 
     /// <summary>Remembers a stop that the log cannot show, because its node has no open session.</summary>
@@ -60,7 +60,7 @@ internal static class DaemonStops
     public static bool StaysDisarmed(ClusterState state, NodeRecord node, Observations seen) =>
         node.IsStopped || (node.MayBeStopped && !KeepsQuorum(state, seen, without: null));
 
-    /// <summary>Whether the node's daemon is stopped in order, or is taken to be.</summary>
+    /// <summary>Whether the node's daemon has stopped in an orderly way, or is presumed to have.</summary>
     public static bool IsAway(NodeRecord node, Observations? seen) =>
         node.IsOnline && (node.IsStopped || (node.MayBeStopped && seen?.Members.Contains(node.Name) == false));
 
@@ -115,7 +115,8 @@ internal static class DaemonStops
     private static string GuestsOn(ClusterState state, NodeRecord node) =>
         string.Join(", ", state.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id));
 
-    // A boot that a restored log has outrun ignores every mark, and one that restarts has its longer lease.
+    // The nodes that must be disarmed with the stopping one. Two kinds are left out: a restarting node has its longer
+    // lease, and one that was armed at an index beyond a restored log would ignore the disarming.
     private static IEnumerable<NodeRecord> LeftWithoutQuorum(
         ClusterState state, NodeName stopping, Observations seen) =>
         KeepsQuorum(state, seen, stopping) ? [] :

@@ -28,10 +28,11 @@ internal static class Disarming
             if (!node.IsOnline || node.LeaseFreeSince is not { } since || seen.ReportOf(node) is not { IsLeaving: false } report)
                 continue;
             var isArmed = committed.IsArmed && !DaemonStops.StaysDisarmed(committed, node, seen);
-            // Quorum can return without an entry, and a restored log may be shorter than the node's disarming.
+            // The arming needs a higher index than the disarming, even if the log has not grown: quorum can return
+            // without a new entry, and a restored log may be shorter.
             var armedAt = Math.Max(committed.AppliedIndex, node.MayBeStopped ? since + 1 : 0);
-            // After such a restore the node ignores the log's marks. A stopped session is never armed again, so it may
-            // be given a higher one.
+            // After such a restore, the node ignores a disarming with a lower index than its last arming. A stopped
+            // session is never armed again, so it is safe to give it that higher index.
             var disarmedAt = node.IsStopped ? Math.Max(since, report.ArmedAt) : since;
             if (!isArmed && report.LeaseFreeSince != disarmedAt)
                 rules.Add(new LeaseRule(report.Session, IsArmed: false, disarmedAt));

@@ -79,7 +79,8 @@ internal static class Evacuation
         // A guest that can migrate nowhere is restarted elsewhere only if it would go down with its node.
         if ((live ?? (isDoomed ? round.Fork(state).Best(free, out _) : null)) is not { } target || target.Name == node.Name)
         {
-            // Waiting would only hold its host up. Once stopped, it starts on the first node that can run it.
+            // No node can take the guest, and waiting would only delay its host's shutdown. Once stopped, it starts on
+            // the first node that can run it.
             return node.Leaving is not null && !IsTargetUnheard(state, seen) ? Stop(state, resource) : null;
         }
 

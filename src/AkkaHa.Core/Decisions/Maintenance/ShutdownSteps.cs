@@ -15,7 +15,8 @@ internal static class ShutdownSteps
             || MemberBoots(seen).Except(shutdown.Boots).ToList() is not [_, ..] rebooted)
             return [];
 
-        // The clock that timed the beginning may have been ahead. A host has rebooted after it, by any clock.
+        // The clock that timed the shutdown's beginning may have been ahead. The time since a host has rebooted is a
+        // lower limit for the elapsed time that depends on no wall clock.
         var longestBack = rebooted.Max(boot => seen.Now - seen.ReachedSince.GetValueOrDefault(boot.Node, seen.Now));
         var isOverdue = shutdown.Elapsed(seen.Clock) >= shutdown.Within || longestBack >= shutdown.Within;
         // A host that has crashed and returned while others still stop their guests goes down with them.

@@ -19,7 +19,8 @@ internal static class MigrationOrders
                     state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target
                         ? seen.ReportOf(node)?.Of(id)
                         : null;
-                // A former source is released on its target's word, and cannot receive until its own process has exited.
+                // The target may have been the source of the previous migration, which the log has already released.
+                // It cannot receive the guest until its old process has exited.
                 if (known is not { State: GuestState.Sending, IsHandedOver: true })
                     yield return new Order.Receive(migration.Target, resource.Running, token);
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)

@@ -63,8 +63,8 @@ internal sealed class MigrationSteps
         // A paused source may have sent everything. It is not resumed: its memory may now be older than the disks.
         if (RunsOnTarget && _source.Guest is not { IsStill: true })
             return (LogCommand?)CopyOnTarget() ?? Abort($"it is already running on {_target.Session.Node}");
-        // Once the target waits, libvirt may kill the source at any moment. Aborting then would kill a guest that is
-        // only to be ignored or disabled.
+        // Once the target waits, libvirt may kill the source at any moment, so an abort could kill both copies. That
+        // is acceptable for a guest that is to stop, but not for one that is only ignored or disabled.
         if (_resource.Requested == RequestedState.Stopped
             || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
             return Abort($"its requested state is {_resource.Requested.Word()}");
@@ -118,12 +118,13 @@ internal sealed class MigrationSteps
         _ => null,
     };
 
-    // A new session finds a large source that was killed a moment ago. The target only has to wait for it.
+    // A large source takes a moment to exit after its kill, and a new session may still find it. It is no second copy,
+    // so the target only waits for it.
     private bool IsExitingOn(NodeName node) =>
         node == _source.Session.Node && _source.Guest is { KnowsNoCopy: true }
         && _resource.MayStartOn(_target.Session.Boot);
 
-    // Its daemon would not wait for a long migration, and the guest would end up paused on the target.
+    // A stopping daemon would not wait for a long migration, and the guest would end up paused on the target.
     private NodeName? StoppingNode() => new[] { _source, _target }
         .Select(side => _state.Nodes.GetValueOrDefault(side.Session.Node))
         .FirstOrDefault(node => node is { IsStopped: true })?.Name;

@@ -16,7 +16,7 @@ internal sealed class DataFit(ClusterState state, Observations seen)
 
     private List<NodeReport> Reports => field ??= [.. seen.OnlineReports(state)];
 
-    /// <summary>What a node can tell by itself about a guest that the log may not have yet.</summary>
+    /// <summary>Checks a guest that may not be in the log yet, using only one node's own view of the marks.</summary>
     public static DataMismatch? OfFound(ResourceDefinition guest, IEnumerable<MarkView> marks) =>
         guest.Driver?.Source is { } source
         && marks.FirstOrDefault(view => guest.Storages.Contains(view.Storage) && view.LacksNewestOf(source)) is { } copy
@@ -33,7 +33,8 @@ internal sealed class DataFit(ClusterState state, Observations seen)
                 return mismatch;
         }
 
-        // A person's start or move is refused rather than delayed, so only a known difference counts for those.
+        // A recovery can wait for proof that the disks match. An operator's start or move would be refused instead, so
+        // only a known difference counts against it.
         return OfDisks(guest, host, needsProof: guest.Actual == ActualState.Recovery);
     }
 
@@ -64,7 +65,8 @@ internal sealed class DataFit(ClusterState state, Observations seen)
             return isReplaced ? null : new WritesMissing(storage, series.Node);
         }
 
-        // A storage that was copied while the guest was off has its data twice, and only one copy is meant to stay.
+        // If the storage was copied while the guest was off, both copies have its data. It must start on the one that
+        // most hosts use, including its last node.
         if (copies.RivalsOf(node, series) is not [var rival, ..] rivals)
             return null;
         var side = holders.Except(rivals).ToList();
@@ -109,7 +111,7 @@ internal sealed class DataFit(ClusterState state, Observations seen)
         ? copies
         : _storages[storage] = new StorageCopies(storage, state, seen);
 
-    // No operator has stopped it, so nobody has had the occasion to move its data.
+    // The guest went down without an operator's stop, so nobody can have moved its data on purpose.
     private static bool HasFailed(ResourceRecord guest) =>
         guest is { IsWanted: true, IsNewlyWanted: false, Actual: not (ActualState.Started or ActualState.Migrating) };
 }

@@ -81,7 +81,7 @@ internal static class DriverFit
         return found;
     }
 
-    // The node's own finding covers a guest whose node has failed before it could report.
+    // This node's own finding is the fallback for a guest whose node failed before it could report the binding.
     private static string? BindingByDisks(ResourceRecord resource, NodeReport report) =>
         resource.LastNode is { } home && home != report.Session.Node
             ? resource.Data.Disks.BoundBecause ?? report.Disks.GetValueOrDefault(resource.Id)?.BoundBecause

@@ -36,8 +36,8 @@ internal sealed partial class PlacementRound
         : null;
 
     /// <summary>
-    /// Whether the guest would start there without AkkaHa, too, so that no accounting refuses it. An expendable guest
-    /// that has yielded must not take its room back.
+    /// Whether this is a start on the guest's last node, which needs no room because it would succeed without AkkaHa
+    /// too. An expendable guest that has yielded its room must not take it back in this way.
     /// </summary>
     private bool StartsInPlace(ResourceRecord resource, NodeSlot slot) =>
         !_state.Options.AdmissionControl && resource.LastNode == slot.Name
@@ -59,7 +59,7 @@ internal sealed partial class PlacementRound
                 : null;
     }
 
-    // A start in place would be tried without AkkaHa, too.
+    // A doubt does not prevent a start on the guest's last node, which would be tried without AkkaHa too.
     private bool IsRuledOutByDoubt(ResourceRecord resource, NodeSlot slot) =>
         DriverFit.Doubt(resource, slot.Report) is not null
         && (HasFailedOn(resource, slot) || !(_triesDoubtedNodes || resource.LastNode == slot.Name));

@@ -202,8 +202,8 @@ internal sealed partial class PlacementRound
     }
 
     /// <summary>
-    /// The target of its move, until it fails there. A failure before its last start does not count, since operators
-    /// test a repaired node with a move.
+    /// The node to which the guest is being moved, unless its start has failed there. Failures from before its last
+    /// successful start do not count, since operators test a repaired node with a move.
     /// </summary>
     private static NodeName? Preferred(ResourceRecord resource) =>
         resource.PreferredNode is { } node

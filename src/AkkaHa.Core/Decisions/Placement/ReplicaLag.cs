@@ -41,8 +41,8 @@ internal static class ReplicaLag
         DiskReplica.Of(guest.Id, report) is { } replica ? LimitRefusal(guest, replica, now) : null;
 
     /// <summary>
-    /// Why a node must not give up the newer disks on <paramref name="holder"/> for its replica; null if it may. It
-    /// asks at that very step, because the holder may have left or returned since the guest was placed.
+    /// Why a node must not replace the newer disks on <paramref name="holder"/> with its replica; null if it may. The
+    /// node checks this just before it does so, because the holder may have left or returned since the placement.
     /// </summary>
     public static string? TakeRefusal(
         ResourceRecord guest, string holder, HostState proven, DiskReplica replica, DateTimeOffset now) =>

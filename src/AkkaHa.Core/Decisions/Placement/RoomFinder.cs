@@ -15,7 +15,7 @@ internal sealed class RoomFinder(PlacementRound round, ILookup<NodeName, Resourc
 {
     private readonly HashSet<ResourceId> _chosen = [];
 
-    /// <summary>The guests that can yield on each node, in the order in which they are spared.</summary>
+    /// <summary>The expendable guests on each node. Those that should be stopped last come first.</summary>
     public static ILookup<NodeName, ResourceRecord> ExpendableIn(ClusterState state) => (
         from guest in state.Resources.Values
         where guest is { Definition.IsExpendable: true, Owner: not null }
@@ -26,7 +26,7 @@ internal sealed class RoomFinder(PlacementRound round, ILookup<NodeName, Resourc
 
     public Room? Free(ResourceRecord guest) => round.Best(guest, out var rank) is { } slot ? new(slot, rank, []) : null;
 
-    /// <summary>The room that costs the guests of the lowest priority, and then the fewest.</summary>
+    /// <summary>Finds room by stopping expendable guests: those of the lowest priority, then the fewest.</summary>
     public Room? Displace(ResourceRecord guest)
     {
         if (guest.Definition is { IsExpendable: true } or { IsCanary: true })

@@ -41,7 +41,10 @@ internal sealed class StorageCopies
         }
     }
 
-    /// <summary>The hosts that have a series, or else those that have only lost its last writes. Null is any.</summary>
+    /// <summary>
+    /// The hosts that find the series up to date. If none does, those that lack only its last writes may count.
+    /// Without a series, all hosts do.
+    /// </summary>
     public HashSet<NodeName> HoldersOf(MarkSeries? series)
     {
         if (series is null)
@@ -49,13 +52,14 @@ internal sealed class StorageCopies
         if (_holders.TryGetValue(series, out var holders))
             return holders;
         var hosts = _views.ToLookup(host => host.Value.AgeOf(series), host => host.Key);
-        // A server loses its write cache for all its clients. A few hosts that are behind may have a young copy.
+        // A server that loses its write cache sets all its clients back. If only a few hosts are behind, they may have
+        // a recent copy of the storage instead.
         var hasLostCache = !hosts.Contains(MarkAge.Current) && _pending.Count == 0
             && AreHalf(hosts[MarkAge.Recent].Count());
         return _holders[series] = [.. hosts[hasLostCache ? MarkAge.Recent : MarkAge.Current]];
     }
 
-    /// <summary>The members that may have the same data as a host, but on another copy.</summary>
+    /// <summary>The members that may have the same data as this node, but on another copy of the storage.</summary>
     public List<NodeName> RivalsOf(NodeName node, MarkSeries? series)
     {
         var isWriter = series is not null && series == _views.GetValueOrDefault(node)?.Own;
@@ -67,7 +71,7 @@ internal sealed class StorageCopies
         ];
     }
 
-    /// <summary>The members whose present writes a host does not find.</summary>
+    /// <summary>The members whose current marks this node does not find on the storage.</summary>
     public List<NodeName> UnseenBy(NodeName node)
     {
         if (_unseen.TryGetValue(node, out var unseen))
@@ -77,14 +81,17 @@ internal sealed class StorageCopies
             : [];
     }
 
-    /// <summary>Whether that host and a majority of all have read it, and found each other's writes.</summary>
+    /// <summary>
+    /// Whether this node and a majority of the hosts have read the storage, and all find each other's marks.
+    /// </summary>
     public bool AreAgreedBy(NodeName? node) =>
         node is { } host && _views.ContainsKey(host) && 2 * _views.Count > _hosts
         && _views.Keys.All(each => UnseenBy(each).Count == 0);
 
-    // A host that has just booted remembers old counts, so an old copy can look current to it. Its view holds once
-    // the others have found its new series. Half of the hosts speak for those that have not looked yet. Hosts that
-    // lack the storage are awaited only while they may be about to return from a common outage.
+    // The hosts that have not confirmed this node's view. A host that has just booted remembers old counts, so an old
+    // copy can look current to it. Its view is trusted once the others have found its new series, and half of the
+    // hosts are enough if the rest have not read it yet. Hosts that cannot reach the storage are awaited only while
+    // they may be returning from a common outage.
     private List<NodeName> DoubtersOf(NodeName node)
     {
         if (_doubters.TryGetValue(node, out var doubters))

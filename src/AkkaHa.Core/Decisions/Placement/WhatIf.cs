@@ -9,7 +9,8 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <summary>Replays a failure on a copy of the state, and asks the start check about it.</summary>
 internal sealed class WhatIf(ClusterState state, Observations seen)
 {
-    // A proof by time, or the grace of a dead daemon, takes about this long. A late start has more to rule out.
+    // About how long a proof by time or the grace of a dead daemon takes. The forecast assumes this delay, because a
+    // late start has more blockers.
     private static readonly TimeSpan SlowFailover = TimeSpan.FromMinutes(1);
 
     private readonly bool _areAllHostsHeard = seen.Hosts.Addressable.Except(state.Roster.Removed)
@@ -31,7 +32,7 @@ internal sealed class WhatIf(ClusterState state, Observations seen)
         var doubtful = guests.Where(MayBeBlocked).ToImmutableSortedDictionary(guest => guest.Id, guest => guest);
         if (doubtful.IsEmpty)
             return [];
-        // Each entry costs a pass over the guests, so all others are left out.
+        // Each replayed entry costs a pass over the guests, so the replay has only those that may be blocked.
         var (after, left) = After(state with { Resources = doubtful }, seen, failed);
         var check = new StartCheck(after, left);
         bool Lasts(StartBlocker blocker) => blocker.Host is not { } host

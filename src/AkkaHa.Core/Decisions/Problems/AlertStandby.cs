@@ -17,7 +17,7 @@ internal sealed record AlertStandby
     // Long enough for the previous node to say that it has taken over.
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(4);
 
-    /// <summary>What this node has taken over, for the others to know.</summary>
+    /// <summary>The alerts that this node has taken over. It reports them to the other nodes.</summary>
     public ImmutableList<OwedAlert> Taken { get; private init; } = [];
 
     public bool IsWatching => !Owed.IsEmpty;
@@ -28,7 +28,7 @@ internal sealed record AlertStandby
 
     private ImmutableDictionary<NodeName, TimeSpan> GoneSince { get; init; } = [];
 
-    /// <summary>A node has reported all that it owes, and all that it has taken over.</summary>
+    /// <summary>Records a node's report of its undelivered alerts, and of those that it has taken over.</summary>
     public AlertStandby WithReport(NodeName node, IEnumerable<OwedAlert> owed, IEnumerable<OwedAlert> taken)
     {
         var byOthers = Newest(TakenByOthers.Union(taken));

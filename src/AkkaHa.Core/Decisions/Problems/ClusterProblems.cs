@@ -69,7 +69,7 @@ internal static class ClusterProblems
             select new Problem(ProblemKinds.NoFailover, $"{guest.Id}", text) { AlertAfter = AlertRule.Brief };
     }
 
-    // Each end of a link names the other. The faulty port is that of the node which more others name.
+    // Both ends of a bad link report each other. Blame the node about which more nodes complain.
     private static IEnumerable<Problem> WithOneEndOfLinks(List<Problem> problems)
     {
         var reports = problems.ToLookup(problem => problem.Key);

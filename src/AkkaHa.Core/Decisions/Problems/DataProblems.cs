@@ -17,7 +17,7 @@ internal static class DataProblems
         return OfStorages(hosts, fit).Concat(OfDisks(state, hosts, fit));
     }
 
-    // Each side misses the other's writes. The hosts that miss the most are the odd ones.
+    // Hosts on different copies miss each other's marks. Report the smaller side, whose hosts miss the most.
     private static IEnumerable<Problem> OfStorages(List<NodeReport> hosts, DataFit fit) =>
         from host in hosts
         from view in host.Marks

@@ -25,7 +25,9 @@ internal static class OutageAlerts
 
     public static string KeyOf(Outage outage) => FormattableString.Invariant($"outage/{outage.Id}");
 
-    /// <summary>The problems, of which those that an outage or a drill explains raise no alert.</summary>
+    /// <summary>
+    /// Returns all problems, with the alert turned off for those that an outage or a drill explains.
+    /// </summary>
     public static IEnumerable<Problem> Cover(ClusterState state, IEnumerable<Problem> problems)
     {
         var outages = state.Outages.FindAll(outage => outage is { IsOfNode: true, IsQuiet: false, IsCurrent: true });

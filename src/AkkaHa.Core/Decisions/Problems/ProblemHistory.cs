@@ -106,7 +106,7 @@ internal sealed record ProblemHistory
         return (this with { Entries = next.ToImmutable() }, [.. merged]);
     }
 
-    // A guest that was down, or whose node was, and that turns out to be halted has not been well in between.
+    // If a guest or its node was down and the guest now turns out to be halted, that is still the same outage.
     private bool ContinuesOutage(Problem problem) =>
         (problem.Kind == ProblemKinds.GuestPaused || problem.Kind == ProblemKinds.GuestSaved
             || problem.Kind == ProblemKinds.GuestUnresponsive)

@@ -14,7 +14,10 @@ internal static class VerdictProblems
 {
     private const int MostNamed = 5;
 
-    /// <summary>While a node is away that is the problem, and the CRM has a failover to run.</summary>
+    /// <summary>
+    /// Verdicts are checked only while all nodes are present. An absent node is a problem of its own, and the CRM is
+    /// busy with its failover.
+    /// </summary>
     public static bool AreDue(ClusterState state, Observations seen) =>
         state.IsArmed && state.Shutdown is null && state.Nodes.Values.All(
             node => node.IsOnline && !seen.Unreachable.Contains(node.Name) && seen.ReportOf(node) is not null);

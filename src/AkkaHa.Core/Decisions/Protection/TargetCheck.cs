@@ -7,7 +7,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Protection;
 
-/// <summary>The node that a guest would go to, and what speaks against its start there or anywhere.</summary>
+/// <summary>A guest's failover target, and the reason why it could not start there or anywhere.</summary>
 internal sealed record CheckedTarget(FailoverTarget Forecast, Answer? Refusal);
 
 /// <summary>

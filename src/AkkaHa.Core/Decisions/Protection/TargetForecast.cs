@@ -23,7 +23,7 @@ internal sealed class TargetForecast(ClusterState state, Observations seen, Plac
     public IReadOnlyDictionary<ResourceId, CheckedTarget> ZoneTargets { get; } =
         state.Zones.IsEmpty ? [] : new TargetCheck(state, seen, settings).OfEachZone();
 
-    /// <summary>The last forecast while it will do, and otherwise a new one.</summary>
+    /// <summary>Returns the last forecast if it is still usable, and otherwise computes a new one.</summary>
     public static TargetForecast Refresh(
         TargetForecast? last, ClusterState state, Observations seen, PlacementSettings settings)
     {

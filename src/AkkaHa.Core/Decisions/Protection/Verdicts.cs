@@ -113,7 +113,7 @@ internal sealed class Verdicts(
 
     private HostAnswers OfHost(NodeRecord? host, ImmutableSortedSet<NodeName> failed, bool losesDevices = false)
     {
-        // What a host says against its own guest is a change that the other nodes lack.
+        // A host reports 'no-failover' for its own guest when that has a change which the other nodes lack.
         var changes = (host is null ? null : seen.ReportOf(host))?.Problems
             .Where(problem => problem.Kind == ProblemKinds.NoFailover) ?? [];
         return new(

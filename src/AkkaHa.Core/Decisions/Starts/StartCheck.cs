@@ -60,7 +60,9 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         _ => OfOwner(guest),
     });
 
-    /// <summary>What each host has to show when it is the guest's turn. Such evidence ages within seconds.</summary>
+    /// <summary>
+    /// The blockers for which each host is checked just before the start. Their evidence expires within seconds.
+    /// </summary>
     public IEnumerable<StartBlocker> BeforeStart(ResourceRecord guest)
     {
         var known = state.Nodes.Values.SelectMany(host =>
@@ -192,8 +194,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             yield return new(BlockerKind.HostWithoutDaemon, guest.Id, host.Name);
     }
 
-    // A hypervisor comes up without the daemon. A silent host, such as one that is booting, cannot have received a
-    // guest.
+    // A host that answers at its address may run a hypervisor without the daemon. A silent one, such as one that is
+    // booting, cannot have received a guest.
     private IEnumerable<StartBlocker> WhileAnswering(NodeName host, ResourceRecord guest, BlockerKind kind)
     {
         if (!seen.Hosts.Addressable.Contains(host))

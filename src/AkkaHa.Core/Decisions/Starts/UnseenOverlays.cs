@@ -23,8 +23,8 @@ internal static class UnseenOverlays
     }
 
     /// <summary>
-    /// The note for a command which shows that the guest's disks are known now. It clears the overlay that a finished
-    /// backup has left, and a clone that was made of a stopped guest.
+    /// Records the time if the command shows that the guest's disks are up to date in the log. Older overlays then
+    /// block no start, such as the remains of a backup or a clone of the stopped guest.
     /// </summary>
     public static IEnumerable<LogCommand> NotesFor(ClusterState state, LogCommand command, DateTimeOffset now)
     {

@@ -92,8 +92,8 @@ internal static class DiskRefusals
     }
 
     /// <summary>
-    /// A followed definition shows a borrowed disk before its own guest needs it. By then the borrower's host may be
-    /// silent.
+    /// Records that a guest has borrowed another's disk, as soon as its followed definition shows that. When the
+    /// disk's own guest needs it, the borrower's host may be silent.
     /// </summary>
     public static ImmutableArray<LogCommand> Borrowings(ClusterState state, LogCommand command, DiskSights seen)
     {

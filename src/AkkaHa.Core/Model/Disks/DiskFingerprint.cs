@@ -30,7 +30,7 @@ internal enum FingerprintKind
     ReadOnlyDisk = 7,
 }
 
-/// <summary>The data to which a name in a guest's definition leads on one node.</summary>
+/// <summary>Identifies the data that a disk's name leads to on one node.</summary>
 /// <param name="Name">A path, or a platform's name for a volume.</param>
 /// <param name="Kind">What the value is.</param>
 /// <param name="Value">The same on all nodes that have the same data.</param>

@@ -4,13 +4,13 @@ using System.Net;
 
 namespace AkkaHa.Core.Model.Guests;
 
-/// <summary>Something of its host that a running guest keeps from other guests.</summary>
+/// <summary>A port, a device or memory of the host that a running guest keeps from other guests.</summary>
 /// <param name="Name">Identifies it in the state log and in reports, so a spelling must never change.</param>
 /// <param name="Amount">How much of the node's supply it takes; 0 if there is just one, which it takes whole.</param>
 /// <param name="Address">The address of a port; empty for all addresses.</param>
 internal sealed record Claim(string Name, long Amount = 0, string Address = "")
 {
-    /// <summary>What guests without huge pages take, on a host that has set memory aside for those.</summary>
+    /// <summary>Ordinary memory. It is counted as a claim on a host that has reserved huge pages.</summary>
     public const string SmallPages = "MiB of memory outside of huge pages";
 
     private const string HugePagesOf = "huge pages of ";

@@ -44,7 +44,7 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Its pause reason, if any.</summary>
     public Standstill Standstill { get; init; }
 
-    /// <summary>What its platform is doing with it. A guest that this holds may have no process.</summary>
+    /// <summary>Its platform's current operation. A guest stays listed during one, even without a process.</summary>
     internal GuestOperation? Operation { get; init; }
 
     /// <summary>

@@ -31,7 +31,7 @@ internal sealed record ProblemKey(string Kind, string Subject);
 /// <summary>A suggested command, with its purpose.</summary>
 internal sealed record Remedy(string Command, string Why);
 
-/// <summary>What outlasts a CRM of a problem, so that the next one does not raise its alert again.</summary>
+/// <summary>The part of a problem that is passed to the next CRM, so that it does not repeat the alert.</summary>
 internal sealed record TrackedProblem(ProblemKey Key, DateTimeOffset Since, bool IsAnnounced);
 
 /// <summary>Silences a kind of problem for a time. An empty subject stands for all.</summary>

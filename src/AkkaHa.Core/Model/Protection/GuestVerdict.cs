@@ -84,7 +84,9 @@ internal sealed record GuestVerdict(ResourceId Id, NodeName? Host, ImmutableArra
     /// <summary>Why it is not protected; otherwise empty.</summary>
     public string Problem => Objection?.Text ?? "";
 
-    /// <summary>The answers that name a failure which a protected guest would not survive, or a loss.</summary>
+    /// <summary>
+    /// The limits of a protected guest's verdict: failures that it would not survive, or data that it would lose.
+    /// </summary>
     public IEnumerable<Answer> Gaps => Objection is null ? Answers.Where(a => a.Reason.NotCovered is not null) : [];
 
     public Answer? Gap => Gaps.FirstOrDefault();

@@ -68,8 +68,8 @@ internal sealed record AdvanceRolling(long Step) : LogCommand
 }
 
 /// <summary>
-/// Records that the node at which rolling maintenance has stopped is back in service, so that a later maintenance of it
-/// is not taken for that one.
+/// Records that the node at which rolling maintenance stopped is back in service. A later maintenance of that node is
+/// then not attributed to the stopped run.
 /// </summary>
 internal sealed record DismissRolling : LogCommand
 {

@@ -182,7 +182,9 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     /// <summary>A node has the manually migrated guest.</summary>
     public ResourceRecord Located() => guest with { IsMovedByHand = false };
 
-    /// <summary>An operator has checked where the nodes cannot, and that confirmation is sufficient.</summary>
+    /// <summary>
+    /// An operator has confirmed that it does not run outside the cluster, where the nodes cannot check.
+    /// </summary>
     public ResourceRecord Cleared() => guest with { IsElsewhere = false, IsMovedByHand = false };
 
     /// <summary>

@@ -10,8 +10,8 @@ internal enum DaemonState
     Stopped,
 
     /// <summary>
-    /// It may stop without an entry: it is back from a stop, or another stop has cost quorum. This lasts until the boot
-    /// confirms that it obeys its lease.
+    /// Its absence counts as a stop even without a log entry, because it is back from a stop or another stop has cost
+    /// quorum. This lasts until the boot confirms that it obeys its lease.
     /// </summary>
     MayStop,
 }

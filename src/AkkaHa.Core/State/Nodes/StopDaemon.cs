@@ -27,7 +27,8 @@ internal sealed record StopDaemon(NodeName Node, Session? Session) : LogCommand
             state = state.With(node with
             {
                 Daemon = isStopping ? DaemonState.Stopped : DaemonState.MayStop,
-                // A new mark voids every arming that is still under way. A disarmed cluster has none.
+                // A new index voids any arming that is still under way. A disarmed cluster has none, so it keeps the
+                // old index.
                 LeaseFreeSince = state.IsArmed ? entry.Index : node.LeaseFreeSince ?? entry.Index,
             });
         }

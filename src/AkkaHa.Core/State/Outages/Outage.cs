@@ -33,7 +33,7 @@ internal enum GuestOutcome
     Dismissed,
 }
 
-/// <summary>What operators have been told of an outage, in the order in which they are told.</summary>
+/// <summary>The stages of an outage that are reported to operators, in order.</summary>
 internal enum OutageStage
 {
     None,

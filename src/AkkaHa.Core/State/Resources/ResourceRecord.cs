@@ -128,8 +128,8 @@ internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedSt
     public bool IsNewlyWanted { get; init; }
 
     /// <summary>
-    /// Whether it is requested stopped, and a start with the platform's tools was permitted since. It is requested
-    /// started once that copy has run. A backup tool destroys its paused copy before that.
+    /// Whether a start with the platform's tools was permitted while the requested state is stopped. That state
+    /// becomes started only once the copy has run, so a backup tool's paused copy does not change it.
     /// </summary>
     internal bool HasStartPermit { get; init; }
 

@@ -81,7 +81,9 @@ internal static class StartFailures
         };
     }
 
-    /// <summary>Whether a failure has expired, or lies that far ahead of a clock that was set back.</summary>
+    /// <summary>
+    /// Whether a failure has expired. One that lies as far in the future counts too, since the clock was set back.
+    /// </summary>
     public static bool IsExpired(DateTimeOffset? failedAt, DateTimeOffset? now) =>
         failedAt is { } at && now is { } then && (then - at >= FailureExpiry || at - then >= FailureExpiry);
 
