@@ -42,33 +42,36 @@ internal sealed class HostDisks(TimeProvider time) : IHostDisks
         var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage);
         if (storages.Count == 0)
             return [];
-        var open = await WithinAsync(_processes, () => OpenFiles(files)).ConfigureAwait(false)
+        var open = await WithinAsync(_processes, () => OpenFiles(files, new DiskResolver())).ConfigureAwait(false)
             ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
         var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
             _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}", MaxCalls)),
-            () => storage.DistinctBy(disk => disk.Path).ToDictionary(
-                disk => disk.Path,
-                disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open))))).ConfigureAwait(false);
+            () => AliasesOfAll(storage, new DiskResolver())))).ConfigureAwait(false);
         return found.SelectMany(storage => storage ?? []);
+
+        Dictionary<string, ImmutableArray<string>> AliasesOfAll(IEnumerable<VmDisk> storage, DiskResolver resolver) =>
+            storage.DistinctBy(disk => disk.Path).ToDictionary(
+                disk => disk.Path,
+                disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open, resolver));
     }
 
     /// <summary>The paths that QEMU processes write, keyed by the identity of the file or device.</summary>
-    private static ILookup<string, (int Process, string Path)> OpenFiles(OpenFileTable files) =>
+    private static ILookup<string, (int Process, string Path)> OpenFiles(OpenFileTable files, DiskResolver resolver) =>
         (from qemu in HostInventory.Qemus()
          from file in files.Of(qemu)
          where file.IsWritten
          from path in qemu.Disks.PathsTo(file)
-         from identity in DiskSight.Identify(path, isImage: false)
+         from identity in resolver.Identify(path, isImage: false)
          where !identity.IsBelow
          select (identity.Key, File: (qemu.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
 
     // Another volume may reuse a device number at any time, so a device is an alias only for the process that has it
     // open now.
     private static ImmutableArray<string> AliasesOf(
-        string disk, bool isImage, ILookup<string, (int Process, string Path)> open)
+        string disk, bool isImage, ILookup<string, (int Process, string Path)> open, DiskResolver resolver)
     {
         var real = LibC.RealPath(disk) is { } path && !path.StartsWith("/dev/", StringComparison.Ordinal) ? path : disk;
-        var opened = DiskSight.Identify(disk, isImage).Where(identity => !identity.IsBelow)
+        var opened = resolver.Identify(disk, isImage).Where(identity => !identity.IsBelow)
             .SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
         var device = disk.StartsWith("/dev/", StringComparison.Ordinal) ? null : QueuedWrites.DirectoryOf(disk);
         var data = isImage

@@ -26,9 +26,6 @@ internal interface IDiskSight
 /// <param name="time">The clock.</param>
 internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
-    // Limits chains of backing files and stacks of devices.
-    private const int MaxDepth = 32;
-
     // Concurrent commands count against this limit too, and a refused scan compares their disks by name alone.
     private const int MaxScans = 64;
 
@@ -51,13 +48,17 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
             await _thread.RunAsync(
                 () =>
                 {
-                    var types = Mounts.Types();
+                    var (types, resolver) = (Mounts.Types(), new DiskResolver());
                     foreach (var use in disks)
                     {
                         if (use.Identity.Path is { } file && bindings?.Of(use.Disk with { Path = file }) is { } reason)
                             bound.TryAdd(file, reason);
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
-                            seen[path] = [.. Identify(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
+                            seen[path] =
+                            [
+                                .. resolver.Identify(path, use.Disk.Format != DiskFormat.Raw),
+                                .. OnAnyMount(path, types),
+                            ];
                         else if (use.Identity.Socket is var (socket, export))
                             seen[use.Identity.Place!] = [DiskNames.NbdSocket(DiskPath.WithoutLinks(socket), export)];
                     }
@@ -100,23 +101,6 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
         return [.. distinct.Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
     }
 
-    /// <summary>The identities behind a path; none if it does not exist. May hang with its storage.</summary>
-    internal static ImmutableArray<DiskIdentity> Identify(string path, bool isImage)
-    {
-        var found = new Dictionary<string, DiskIdentity>(StringComparer.Ordinal);
-        Collect(path, isImage, isBelow: false, found, 0);
-        return [.. found.Values];
-    }
-
-    /// <summary>
-    /// The links that are unique to a device. Several devices can claim one link in <c>/dev/disk</c>: clones share a
-    /// file system UUID, and the namespaces of an NVMe controller share its serial number. Such a link is followed
-    /// instead, if a guest names it.
-    /// </summary>
-    internal static IEnumerable<DiskIdentity> OwnNames(IEnumerable<string> links) =>
-        links.Select(link => DiskNames.File("", link))
-            .Where(name => !name.Key.StartsWith("/dev/disk/", StringComparison.Ordinal));
-
     /// <summary>
     /// Identifies a file across mounts of a share. Each mount may have its own device number, but the server keeps the
     /// inode number. A clone of the share keeps the inode number and name too, so a match only rejects a definition and
@@ -131,64 +115,4 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
                     []),
             ]
             : [];
-
-    private static void Collect(
-        string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
-    {
-        if (depth > MaxDepth || FileNumbers.Of(path) is not { } file)
-            return;
-        if (file.Device is { } device)
-        {
-            Collect(BlockDevice.Of(device), isBelow, found, depth);
-        }
-        else
-        {
-            Add(new DiskIdentity(FormattableString.Invariant($"file {file.FileSystem}/{file.Inode}"), []), isBelow, found);
-            Collect(BlockDevice.Of(file.FileSystem), isBelow: true, found, depth + 1);
-        }
-
-        if (!isImage)
-            return;
-        var files = ImageFiles.Of(path);
-        foreach (var data in files.Data)
-            CollectNamed(data, isImage: false, isBelow);
-        // The backing file's format is detected from its own header.
-        if (files.Backing is { } backing)
-            CollectNamed(backing, isImage: true, isBelow: true);
-
-        void CollectNamed(string name, bool isImage, bool isBelow)
-        {
-            foreach (var identity in DiskNames.Read("", name))
-            {
-                // A relative name is not an identity: many guests have a "disk-flat.vmdk" next to their image.
-                if (identity.Path is null or ['/', ..])
-                    Add(identity, isBelow, found);
-                if (identity.Path is { } named)
-                    Collect(
-                        Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, named),
-                        isImage, isBelow, found, depth + 1);
-            }
-        }
-    }
-
-    private static void Collect(BlockDevice? device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
-    {
-        // Memory and network file systems have no block device.
-        if (depth > MaxDepth || device is not { Number: not "" and var number })
-            return;
-        Add(new DiskIdentity($"device {number}", []), isBelow, found);
-        foreach (var name in OwnNames(device.Links))
-            Add(name, isBelow, found);
-        if (device.BackingFile is { } file)
-            Collect(file, isImage: false, isBelow, found, depth + 1);
-        foreach (var lower in device.Lower)
-            Collect(lower, isBelow: true, found, depth + 1);
-    }
-
-    // An identity of the disk itself takes precedence over the same identity below it.
-    private static void Add(DiskIdentity identity, bool isBelow, Dictionary<string, DiskIdentity> found)
-    {
-        if (!found.TryGetValue(identity.Key, out var known) || known.IsBelow)
-            found[identity.Key] = identity with { IsBelow = isBelow };
-    }
 }
