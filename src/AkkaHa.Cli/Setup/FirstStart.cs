@@ -1,9 +1,9 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Inventory.Pacemaker;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Drills;
@@ -195,11 +195,6 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     private static Task<int> Akkaha(CancellationToken stop, params string[] arguments) =>
         RunProcess([Environment.ProcessPath!, .. arguments], stop);
 
-    public static async Task<int> RunProcess(IReadOnlyList<string> command, CancellationToken stop)
-    {
-        using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1)))
-            ?? throw new InvalidOperationException($"{command[0]} could not be started.");
-        await process.WaitForExitAsync(stop).ConfigureAwait(false);
-        return process.ExitCode;
-    }
+    public static Task<int> RunProcess(IReadOnlyList<string> command, CancellationToken stop) =>
+        TerminalTool.RunAsync(command[0], command.Skip(1), new Dictionary<string, string>(), stop);
 }

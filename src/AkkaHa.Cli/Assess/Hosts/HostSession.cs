@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Assess.Hosts;
 
 /// <summary>This program on a host, reached through one SSH connection.</summary>
-internal sealed class HostSession : IDisposable
+internal sealed class HostSession(string program, IEnumerable<string> arguments) : IDisposable
 {
     /// <summary>Starts each line of the program's answers. A login script may print others.</summary>
     public const string Prefix = "akkaha-assess ";
@@ -15,20 +14,7 @@ internal sealed class HostSession : IDisposable
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    private readonly Process _process;
-    private readonly Task<string> _errors;
-
-    public HostSession(string program, IEnumerable<string> arguments)
-    {
-        var start = new ProcessStartInfo(ToolPath.Require(program), arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        _process = Process.Start(start) ?? throw new IOException($"{program} could not be started");
-        _errors = _process.StandardError.ReadToEndAsync();
-    }
+    private readonly TerminalSession _session = new(program, arguments);
 
     /// <summary>The shell command that unpacks the program from its input into a private tmpfs, and runs it.</summary>
     public static string Script(long archiveBytes) => FormattableString.Invariant($"""
@@ -56,34 +42,27 @@ internal sealed class HostSession : IDisposable
         }
     }
 
-    /// <summary>The program ends with its input.</summary>
-    public void Dispose()
-    {
-        BestEffort.Try(_process.StandardInput.BaseStream.Close);
-        if (!_process.WaitForExit(TimeSpan.FromSeconds(2)))
-            _process.Kill();
-        _process.Dispose();
-    }
+    public void Dispose() => _session.Dispose();
 
     private async Task<string> SendAndReadAsync(ReadOnlyMemory<byte> bytes)
     {
         try
         {
-            await _process.StandardInput.BaseStream.WriteAsync(bytes).ConfigureAwait(false);
-            await _process.StandardInput.BaseStream.FlushAsync().ConfigureAwait(false);
+            await _session.Input.WriteAsync(bytes).ConfigureAwait(false);
+            await _session.Input.FlushAsync().ConfigureAwait(false);
         }
         catch (IOException)
         {
             // Its errors say why it has ended.
         }
 
-        while (await _process.StandardOutput.ReadLineAsync().ConfigureAwait(false) is { } line)
+        while (await _session.Output.ReadLineAsync().ConfigureAwait(false) is { } line)
         {
             if (line.IndexOf(Prefix, StringComparison.Ordinal) is >= 0 and var at)
                 return line[(at + Prefix.Length)..];
         }
 
-        var errors = (await _errors.ConfigureAwait(false))
+        var errors = (await _session.Errors.ConfigureAwait(false))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         throw new IOException(errors.Length == 0 ? "the connection has ended" : string.Join(' ', errors.TakeLast(2)));
     }

@@ -21,13 +21,14 @@ internal static class TerminalTool
 
     /// <summary>Runs it with this process's input and output, and returns its exit code.</summary>
     public static async Task<int> RunAsync(
-        string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> environment)
+        string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> environment,
+        CancellationToken cancellationToken = default)
     {
         var start = new ProcessStartInfo(program, arguments);
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         using var tool = Process.Start(start) ?? throw new InvalidOperationException($"{program} could not be started.");
-        await tool.WaitForExitAsync().ConfigureAwait(false);
+        await tool.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
         return tool.ExitCode;
     }
 }
