@@ -57,6 +57,9 @@ public sealed partial class DocumentationTests
     public void The_problem_reference_is_current() => AssertGenerated("problems.md", ProblemReference.Page());
 
     [Fact]
+    public void The_event_reference_is_current() => AssertGenerated("events.md", EventReference.Page());
+
+    [Fact]
     public void Every_remedy_in_the_source_parses()
     {
         var remedies = Directory.EnumerateFiles(Path.Combine(_repository, "src"), "*.cs", SearchOption.AllDirectories)
