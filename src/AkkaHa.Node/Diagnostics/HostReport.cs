@@ -33,6 +33,7 @@ internal sealed class HostReport(NodeSettings settings, IToolRunner tools)
             .ConfigureAwait(false);
         var (runtime, system) = (RuntimeInformation.FrameworkDescription, RuntimeInformation.OSDescription);
         Add("versions", [$"AkkaHa {Version}", runtime, system, .. versions]);
+        Add("hardware", HardwareReport.Lines(settings));
         Add("settings", ReportedSettings.Lines(settings));
     }
 

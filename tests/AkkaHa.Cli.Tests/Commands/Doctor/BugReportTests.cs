@@ -80,7 +80,8 @@ public sealed class BugReportTests : IDisposable
             .Select(secret => secret.Key));
         var head = text.Split("==", 2)[0];
         foreach (var part in answering.SelectMany(
-            _ => new[] { "versions", "settings", "problems", "events", "log" }, (n, title) => $"== {n}: {title} =="))
+            _ => new[] { "versions", "hardware", "settings", "problems", "events", "log" },
+            (n, title) => $"== {n}: {title} =="))
             Assert.True(text.Contains(part, StringComparison.Ordinal), $"{name} lacks '{part}': {head}");
         return text;
     }
