@@ -5,6 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
+using Microsoft.Extensions.Configuration;
 
 namespace AkkaHa.Node;
 
@@ -35,6 +36,20 @@ public sealed partial class AkkaHaBuilder
     public AkkaHaBuilder AddHocon(string hocon, string name = "AddHocon")
     {
         _sources.Add((name, SettingsReader.Parsed(() => HoconConfigurationFactory.ParseString(hocon, name))));
+        return this;
+    }
+
+    /// <summary>
+    /// Adds settings from the host's configuration, such as appsettings.json and environment variables. They are read
+    /// now, and override earlier sources. <c>Lease:NodeTtl</c> stands for <c>akkaha.lease.node-ttl</c>.
+    /// </summary>
+    /// <param name="configuration">The whole configuration, whose section <c>AkkaHa</c> is read, or a section.</param>
+    /// <exception cref="SettingsException">The section is ambiguous.</exception>
+    public AkkaHaBuilder AddConfiguration(IConfiguration configuration)
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        var config = new ConfigurationReader(configuration).Read(Merged());
+        _sources.Add((config.Value.Position.ToString(), config));
         return this;
     }
 
@@ -80,13 +95,15 @@ public sealed partial class AkkaHaBuilder
 
     internal NodeSettings ReadSettings()
     {
-        if (_sources.Count == 0)
-            throw new SettingsException("The node has no configuration. Call AddHoconFile or AddHocon.");
-        var merged = _sources.Select(source => source.Config)
-            .Aggregate((earlier, later) => later.WithFallback(earlier));
+        var merged = Merged() ?? throw new SettingsException(
+            "The node has no configuration. Call AddConfiguration, AddHoconFile or AddHocon.");
         var settings = SettingsReader.Read(merged, string.Join(", ", _sources.Select(source => source.Name)), _plugins);
         return settings with { File = _sources.Count == 1 ? _file : null };
     }
+
+    private Config? Merged() => _sources.Count == 0
+        ? null
+        : _sources.Select(source => source.Config).Aggregate((earlier, later) => later.WithFallback(earlier));
 
     private static void CheckName(string name, IEnumerable<string> taken)
     {

@@ -38,6 +38,9 @@ internal sealed class DeviceFactory(
 
     internal IToolRunner Tools => tools;
 
+    /// <summary>The environment variables that the feeder's command needs.</summary>
+    internal IReadOnlyDictionary<string, string?> FeederVariables { get; init; } = new Dictionary<string, string?>();
+
     /// <summary>Starts the node's watchdog feeder, unless it is already running.</summary>
     /// <returns>The feeder; null if no watchdog is configured.</returns>
     /// <exception cref="InvalidOperationException">
@@ -68,7 +71,12 @@ internal sealed class DeviceFactory(
         }
 
         if (watchdogFeeder is null)
-            throw new InvalidOperationException("akkaha.watchdog.device names a watchdog, but this program cannot run its feeder.");
+        {
+            throw new InvalidOperationException(
+                "akkaha.watchdog.device names a watchdog, but this program cannot run its feeder. "
+                + "Build it with StartupHookSupport=true and without PublishAot.");
+        }
+
         var providing = WatchdogDevices.OfThisHost.ProvideAsync(settings.Watchdog.Device, tools);
         if (await providing.ConfigureAwait(false) is { } why)
             Log.Warn($"{settings.Node} has no watchdog: {why}");
@@ -81,7 +89,10 @@ internal sealed class DeviceFactory(
 
     internal FeederClient Feeder(NodeSettings settings, bool startsReleased = false) => new(
         FeederOf(settings) with { SecondDirectory = BootDirectoryOf(settings), StartsReleased = startsReleased },
-        watchdogFeeder ?? [], time);
+        watchdogFeeder ?? [], time)
+    {
+        Variables = FeederVariables,
+    };
 
     internal static FeederSettings FeederOf(NodeSettings settings)
     {

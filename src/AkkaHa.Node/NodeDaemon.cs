@@ -80,6 +80,16 @@ internal sealed class NodeDaemon
         await uninstall.FinishAsync(stop).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// How much longer than its host's timeout the stop may take. At host shutdown the guests need time, and a stop
+    /// finishes their moves. A restart gets none, so that a hung daemon does not delay the next one.
+    /// </summary>
+    public async Task<TimeSpan> ExtraStopTimeAsync() =>
+        AreGuestsInProcess ? TimeSpan.Zero
+        : await _devices.HostShutdownKindAsync().ConfigureAwait(false) is not null ? HostShutdown.Limit
+        : await _devices.IsRestartingAsync().ConfigureAwait(false) ? TimeSpan.Zero
+        : OrderlyStop.Limit;
+
     private async Task RunNodeAsync(HostUninstall uninstall, CancellationToken stop)
     {
         await using var node = _stages = new NodeStages(_initial, _devices, Gateway, _time, _log.Warn, stop);

@@ -3,6 +3,7 @@ using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -20,6 +21,13 @@ public static class NodeServices
     /// <exception cref="SettingsException">The file cannot be read or is invalid.</exception>
     public static IServiceCollection AddAkkaHa(this IServiceCollection services, string file) =>
         AddNode(services.AddSingleton(SettingsReader.ReadFile(file)));
+
+    /// <summary>Adds a node whose settings come from the host's configuration.</summary>
+    /// <param name="services">The services of the host.</param>
+    /// <param name="configuration">See <see cref="AkkaHaBuilder.AddConfiguration"/>.</param>
+    /// <exception cref="SettingsException">The configuration is missing or invalid.</exception>
+    public static IServiceCollection AddAkkaHa(this IServiceCollection services, IConfiguration configuration) =>
+        services.AddAkkaHa(node => node.AddConfiguration(configuration));
 
     /// <summary>Adds a node with the host's own drivers, fence devices or actors.</summary>
     /// <exception cref="SettingsException">The configuration is missing or invalid.</exception>
@@ -40,7 +48,12 @@ public static class NodeServices
         services.TryAddSingleton(TimeProvider.System);
 #pragma warning restore RS0030
         services.TryAddSingleton<IToolRunner, ToolRunner>();
-        services.TryAddSingleton(s => new DeviceFactory(s.GetRequiredService<TimeProvider>(), s.GetRequiredService<IToolRunner>()));
+        services.TryAddSingleton(s => new DeviceFactory(
+            s.GetRequiredService<TimeProvider>(), s.GetRequiredService<IToolRunner>(),
+            watchdogFeeder: EmbeddedFeeder.Command)
+        {
+            FeederVariables = EmbeddedFeeder.Variables,
+        });
         services.AddSingleton<NodeDaemon>();
         services.AddSingleton(s => s.GetRequiredService<NodeDaemon>().Gateway);
         services.TryAddSingleton<IAkkaHaClient>(s =>

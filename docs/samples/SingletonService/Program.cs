@@ -20,6 +20,7 @@ machines.Boot(node);
 
 var builder = Host.CreateApplicationBuilder();
 builder.Services.AddSingleton(machines).AddHostedService<Observer>();
+builder.Services.AddSingleton(new Counter($"{directory}/counter.db"));
 builder.Services.AddAkkaHa(ha => ha
     .AddDriver<Ticker>("ticker")
     .AddFenceDevice<ProcessFence>("process")
@@ -39,7 +40,7 @@ await builder.Build().RunAsync();
 return 0;
 
 /// <summary>The service. Another node starts it only after this method has returned or this node is fenced.</summary>
-internal sealed class Ticker(DriverContext context, PluginSettings settings) : ServiceDriver(context)
+internal sealed class Ticker(DriverContext context, PluginSettings settings, Counter counter) : ServiceDriver(context)
 {
     private readonly TimeSpan _interval = settings.GetDuration("interval");
 
@@ -47,7 +48,8 @@ internal sealed class Ticker(DriverContext context, PluginSettings settings) : S
     {
         while (true)
         {
-            Console.WriteLine($"{instance.Configuration} from {instance.Node}");
+            counter.Increment(instance.Token);
+            Console.WriteLine($"{instance.Configuration} from {instance.Node} with token {instance.Token}");
             await Task.Delay(_interval, stop);
         }
     }

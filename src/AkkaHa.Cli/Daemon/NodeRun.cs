@@ -9,7 +9,6 @@ using AkkaHa.Operator;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace AkkaHa.Cli.Daemon;
 
@@ -38,12 +37,6 @@ internal static class NodeRun
         await using var registration = stop.Register(() => stopped.TrySetResult());
         var finished = await Task.WhenAny(service.ExecuteTask ?? Task.CompletedTask, stopped.Task).ConfigureAwait(false);
         await finished.ConfigureAwait(false);
-        // The timeout is short, so that a hung daemon does not delay the next one. At host shutdown the guests need
-        // longer, and a stop finishes their moves.
-        host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout +=
-            await devices.HostShutdownKindAsync().ConfigureAwait(false) is not null ? HostShutdown.Limit
-            : await devices.IsRestartingAsync().ConfigureAwait(false) ? TimeSpan.Zero
-            : OrderlyStop.Limit;
         await host.StopAsync(CancellationToken.None).ConfigureAwait(false);
         return ExitCodes.Ok;
     }
@@ -52,7 +45,7 @@ internal static class NodeRun
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton(new NodeService(daemon));
+        builder.Services.AddSingleton(new NodeService(daemon, SystemClock.Instance));
         builder.Services.AddHostedService(services => services.GetRequiredService<NodeService>());
         builder.Services.AddHostedService(_ => api);
         builder.Services.AddHostedService(_ => new ClusterMeter(daemon.Gateway, SystemClock.Instance));

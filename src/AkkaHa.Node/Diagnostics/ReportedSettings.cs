@@ -14,7 +14,7 @@ internal static class ReportedSettings
     public const string Hidden = "<hidden>";
 
     // The keys of nodes, storages and fence devices, which reference.conf does not list.
-    private static readonly FrozenSet<string> HarmlessKeys =
+    internal static readonly FrozenSet<string> HarmlessKeys =
     [
         "address", "second-address", "votes", "role", "zone", "after-fence",
         "type", "path", "shared", "mount-point", "nodes", "records-in", "image-locks", "release-locks",

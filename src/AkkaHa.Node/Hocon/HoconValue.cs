@@ -47,6 +47,9 @@ internal sealed class HoconText(SourcePosition position, string? text) : HoconVa
     public override string Kind => Text is null ? "null" : $"'{Text}'";
 
     public override string? GetString() => Text;
+
+    // .NET's configuration turns an empty JSON array into an empty string.
+    public override IReadOnlyList<HoconValue> GetArray() => Position.IsKey && Text is "" ? [] : base.GetArray();
 }
 
 internal sealed class HoconList(SourcePosition position, IReadOnlyList<HoconValue> items) : HoconValue(position)

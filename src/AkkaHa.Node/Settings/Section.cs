@@ -80,6 +80,17 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return fields.TryGet(key, out _);
     }
 
+    /// <summary>A plugin's key as the last source spells it. .NET's configuration may have another spelling.</summary>
+    public string Spelled(string key)
+    {
+        var letters = ConfigurationReader.Letters(key);
+        var spellings = fields.Fields
+            .Where(f => f.Key == key || (f.Value.Position.IsKey && ConfigurationReader.Letters(f.Key) == letters))
+            .Select(f => f.Key).ToList();
+        Allow(spellings);
+        return spellings.LastOrDefault(key);
+    }
+
     public void Allow(params IEnumerable<string> keys) => file.Known.Add(fields, keys);
 
     /// <summary>Throws a <see cref="SettingsException"/> that lists any unread keys with their lines.</summary>

@@ -32,6 +32,13 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     /// <summary>Whether a value comes from the file and not from the defaults.</summary>
     public static bool IsExplicit(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
+    /// <summary>The text of <c>reference.conf</c>, with its comments.</summary>
+    public static string ReferenceText()
+    {
+        using var reader = new StreamReader(typeof(SettingsFile).Assembly.GetManifestResourceStream(ReferenceName)!);
+        return reader.ReadToEnd();
+    }
+
     public static bool HasDefault(IEnumerable<string> path) =>
         path.Aggregate((HoconValue?)Reference.Value, (at, key) => (at as HoconObject)?.Fields.GetValueOrDefault(key))
             is not (null or HoconObject);

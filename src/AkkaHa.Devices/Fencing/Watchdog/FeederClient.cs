@@ -37,6 +37,9 @@ internal sealed class FeederClient(
     /// </summary>
     public TimeSpan ArmedTimeout { get; private set; } = settings.Timeout;
 
+    /// <summary>The environment variables that the command needs.</summary>
+    public IReadOnlyDictionary<string, string?> Variables { get; init; } = new Dictionary<string, string?>();
+
     /// <inheritdoc cref="FreezeKeeper.FeederWritesFirst" />
     public bool WritesFirst { get; private set; }
 
@@ -52,6 +55,7 @@ internal sealed class FeederClient(
         var logged = File.Exists(settings.Log) ? new FileInfo(settings.Log).Length : 0;
         using var child = ChildProcess.Start(new ChildOptions(command[0], [.. command.Skip(1), .. settings.ToArguments()])
         {
+            Environment = Variables,
             Output = ChildStream.AppendTo(settings.Log),
             Error = ChildStream.AppendTo(settings.Log),
         });
