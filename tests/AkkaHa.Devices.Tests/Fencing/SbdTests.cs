@@ -107,6 +107,20 @@ public sealed class SbdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_order_that_is_cancelled_during_its_delay_is_never_sent()
+    {
+        var disk = await FileDiskAsync("a");
+        await Disk(disk).AllocateAsync("pve2");
+        var settings = new SbdSettings("sbd1", [disk], Real.Pve1) { Timing = new() { Delay = TimeSpan.FromHours(1) } };
+        using var cancellation = new CancellationTokenSource(IoTimeout);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => new SbdDevice(settings, Real.Time).OffAsync(new NodeName("pve2"), cancellation.Token));
+
+        Assert.Equal(SbdCommand.Clear, (await Disk(disk).FindAsync("pve2"))!.Message.Command);
+    }
+
+    [Fact]
     public async Task Without_a_majority_of_the_disks_an_order_has_failed()
     {
         var disks = new[] { await FileDiskAsync("a"), _folder["missing"], _folder.Write("short", "x") };

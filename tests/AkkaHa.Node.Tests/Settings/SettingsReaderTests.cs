@@ -297,6 +297,7 @@ public sealed class SettingsReaderTests : IDisposable
               devices {
                 pdu { type = agent, agent = fence_apc_snmp, parameters { ip = "10.0.1.9", snmp_version = 1 }, secret-files { password = /etc/akkaha/pdu }, plugs { pve2 = "4" }, call-timeout = 9s }
                 poison { type = sbd, disks = [/dev/sdx, /dev/sdy, /dev/sdz], command = reset, io-timeout = 2s }
+                poison.delay = 4s
                 shell { type = ssh, key-file = /etc/akkaha/key, hosts { pve1 = "10.0.0.1" } }
                 bmc { type = ipmi, host = "10.0.1.2", user = fence, password-file = /etc/akkaha/bmc, packet-retries = 5 }
                 staff { type = manual }
@@ -310,6 +311,7 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(9), agent.Timing.CallTimeout);
         var sbd = Assert.IsType<SbdSettings>(settings.FenceDevices["poison"]);
         Assert.Equal((SbdCommand.Reset, 2, new NodeName("pve1")), (sbd.FenceCommand, sbd.Majority, sbd.Self));
+        Assert.Equal(TimeSpan.FromSeconds(4), sbd.Timing.Delay);
         Assert.Equal("10.0.0.1", Assert.IsType<SshSettings>(settings.FenceDevices["shell"]).Hosts[new NodeName("pve1")]);
         Assert.Equal(5, Assert.IsType<IpmiSettings>(settings.FenceDevices["bmc"]).PacketRetries);
         Assert.IsType<ManualSettings>(settings.FenceDevices["staff"]);

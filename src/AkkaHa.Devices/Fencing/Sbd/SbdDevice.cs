@@ -82,6 +82,7 @@ internal sealed class SbdDevice : IFenceDevice
     public async Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var started = _time.GetTimestamp();
+        await _settings.Timing.WaitAsync(_time, cancellationToken).ConfigureAwait(false);
         var sent = await OnEachAsync(
             (disk, cancellation) => SendAsync(disk, node, _settings.FenceCommand, cancellation), cancellationToken)
             .ConfigureAwait(false);

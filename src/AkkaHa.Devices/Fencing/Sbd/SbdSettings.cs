@@ -26,6 +26,9 @@ internal sealed record SbdSettings(string Name, IReadOnlyList<string> Disks, Nod
     /// </summary>
     public TimeSpan? Watchdog { get; init; }
 
+    /// <summary>Only its delays apply. <see cref="IoTimeout"/> and the disks' msgwait limit an order.</summary>
+    public FenceTiming Timing { get; init; } = new();
+
     /// <summary>How many disks are a strict majority.</summary>
     public int Majority => Sentry.Majority(Disks.Count);
 
@@ -50,6 +53,7 @@ internal sealed record SbdSettings(string Name, IReadOnlyList<string> Disks, Nod
                 ? SbdCommand.Reset
                 : SbdCommand.Off,
             IoTimeout = entry.Duration("io-timeout", minMilliseconds: 100, maxMinutes: 1) ?? sbd.IoTimeout,
+            Timing = entry.Timing(sbd.Timing),
         };
     }
 }
