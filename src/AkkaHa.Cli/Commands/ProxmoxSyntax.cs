@@ -75,8 +75,8 @@ internal static class ProxmoxSyntax
         ["status" or "nodes", .. var rest] => ["quorum", "status", .. rest],
         ["expected", .. var rest] => ["quorum", "expected", .. rest],
         ["add", ..] => throw new FormatException(
-            "A node joins with 'akkaha setup --join NODE', typed on the new node, once all others name it under akkaha.nodes. 'akkaha voter add NODE' gives it a vote."),
-        ["delnode", .. var rest] => ["voter", "remove", .. rest],
+            "To add a node with its vote, run 'akkaha setup --join NODE' on the new node."),
+        ["delnode", .. var rest] => ["node", "remove", .. rest],
         _ => throw new FormatException($"'pvecm {typed[0]}' has no counterpart: votes are given with 'akkaha voter'."),
     };
 

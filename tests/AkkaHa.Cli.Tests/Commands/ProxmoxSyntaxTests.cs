@@ -19,6 +19,7 @@ public sealed class ProxmoxSyntaxTests
     [InlineData("crm-command stop vm:100 30", "set vm:100 --state stopped --within 30s")]
     [InlineData("crm-command disarm-ha freeze", "disarm")]
     [InlineData("pvecm expected 1", "quorum expected 1")]
+    [InlineData("pvecm delnode pve3", "node remove pve3")]
     [InlineData("pvecm status", "quorum status")]
     [InlineData("group add fast --nodes pve1=1,pve2=2", "group add fast pve1=1,pve2=2")]
     [InlineData("group set fast --nodes=pve1 --failback on", "group set fast pve1 --failback on")]
@@ -31,7 +32,7 @@ public sealed class ProxmoxSyntaxTests
     [Theory]
     [InlineData("crm-command dance", "expected migrate, relocate")]
     [InlineData("ha-manager rules add node-affinity", "akkaha group add")]
-    [InlineData("pvecm add 10.0.0.1", "akkaha voter")]
+    [InlineData("pvecm add 10.0.0.1", "akkaha setup --join")]
     [InlineData("groupadd g --nodes pve1:high", "expected a whole number")]
     public void A_command_without_an_equivalent_suggests_the_alternative(string typed, string hint) =>
         Assert.Contains(hint, Assert.Throws<FormatException>(() => ProxmoxSyntax.Translate(typed.Split(' '))).Message, StringComparison.Ordinal);
