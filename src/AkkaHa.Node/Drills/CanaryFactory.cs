@@ -15,6 +15,10 @@ namespace AkkaHa.Node.Drills;
 /// <summary>Creates a canary from this host, and returns the command that adds it to the cluster.</summary>
 internal static class CanaryFactory
 {
+    /// <summary>Why there is no <see cref="DefaultDisk"/>.</summary>
+    public const string NoDisk = "This node has no shared file storage, Ceph pool or replicated storage for a canary. "
+        + "Use a host that has one, or name a volume or LUN: akkaha drill canary --help";
+
     private const int MemoryMib = 16;
     private const int FirstNumber = 900;
 

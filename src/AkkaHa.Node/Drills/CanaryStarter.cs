@@ -44,7 +44,7 @@ internal sealed class CanaryStarter(Func<NodeSettings> settings, TimeProvider ti
     {
         var own = settings();
         if (CanaryFactory.DefaultDisk(own) is not { } disk)
-            throw Refused("This node has no shared or replicated storage for a canary. Use a host that has one.");
+            throw Refused(CanaryFactory.NoDisk);
         if (home is { } name && !own.Nodes.ContainsKey(name))
             throw Refused($"{name} is not a cluster node; expected one of {string.Join(", ", own.Nodes.Keys)}.");
         var id = CanaryFactory.FreeId(known, own);

@@ -42,8 +42,7 @@ internal sealed class NewCanary(OperatorClient client, NodeEndpoint endpoint, Fi
             var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             node = status.Nodes.Find(n => n.Zone?.Value == node.Value && n.Condition == "online")?.Name ?? node;
             var settings = SettingsReader.ReadFile(_file);
-            var disk = CanaryFactory.DefaultDisk(settings) ?? throw new FormatException(
-                "--canary needs a host with a shared or replicated storage. Run this on one, or see: akkaha drill canary --help");
+            var disk = CanaryFactory.DefaultDisk(settings) ?? throw new FormatException(CanaryFactory.NoDisk);
             id = CanaryFactory.FreeId(known, settings);
             await AddAsync(id.Value, disk, node).ConfigureAwait(false);
         }

@@ -22,8 +22,11 @@ internal static class FenceStorm
 
     internal static RecordIncident Incident(NodeRecord node, int limit) => new(
         node.Name.Value,
-        FormattableString.Invariant(
-            $"{node.Name} was lost (entry {node.DenialIndex}) with more than {limit} nodes within {Window.TotalSeconds:0} s: its fence devices are not used before an operator says 'akkaha fence approve {node.Name}'. ")
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node.Name} was lost (entry {node.DenialIndex}), and more than {limit} nodes are unproven or were lost "
+            + $"within {Window.TotalSeconds:0} s: its fence devices are not used before an operator says "
+            + $"'akkaha fence approve {node.Name}'. ")
         + (LostNodes.EndsByTime(node)
             ? "Its self-fence bound goes on."
             : "No watchdog guards its guests, so nothing else proves it off."));
@@ -33,7 +36,8 @@ internal static class FenceStorm
         node is { Condition: NodeCondition.Lost, Fence: null } && HoldsBack(state, node, now, limit)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"held back: {Size(state, now)} nodes were lost at once, more than akkaha.fencing.storm-limit = "
-                + $"{limit}; run 'akkaha fence approve {node.Name}' to fence it")
+                $"held back: {Size(state, now)} nodes are unproven or were lost within {Window.TotalSeconds:0} s, "
+                + $"more than akkaha.fencing.storm-limit = {limit}; "
+                + $"run 'akkaha fence approve {node.Name}' to fence it")
             : "";
 }

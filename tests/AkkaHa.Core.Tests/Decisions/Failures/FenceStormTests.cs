@@ -23,7 +23,9 @@ public class FenceStormTests
 
         Assert.All(_cluster.State.Nodes.Values, n => Assert.Null(n.Fence));
         Assert.Equal(5, _cluster.State.Incidents.Count(i => i.Text.Contains("before an operator says 'akkaha fence approve", StringComparison.Ordinal)));
-        Assert.Contains("held back: 5 nodes were lost at once, more than akkaha.fencing.storm-limit = 4", Told(9), StringComparison.Ordinal);
+        Assert.Contains(
+            "held back: 5 nodes are unproven or were lost within 60 s, more than akkaha.fencing.storm-limit = 4",
+            Told(9), StringComparison.Ordinal);
 
         _cluster.Give(new ApproveFencing(Cluster.Node(9)));
         _cluster.Run();
