@@ -55,7 +55,7 @@ public sealed class ApiService : BackgroundService
                 : null;
             _ = site?.FollowAsync(_time, stoppingToken);
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
-            var gateway = new Gateway(_node.AskAsync, _node.Record)
+            var gateway = new Gateway(_node.AskAsync, _node.Record, _time)
             {
                 Log = _log,
                 AccessList = _node.Access,

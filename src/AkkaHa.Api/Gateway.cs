@@ -15,7 +15,9 @@ namespace AkkaHa.Api;
 /// <summary>Sends requests to the node's gateway on behalf of a caller, if the caller's role allows them.</summary>
 /// <param name="ask">Sends a message and awaits the reply; throws <see cref="TimeoutException"/>.</param>
 /// <param name="record">Records an event on the node.</param>
-internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record)
+/// <param name="time">The clock.</param>
+internal sealed class Gateway(
+    Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record, TimeProvider time)
 {
     public ILogger Log { get; init; } = NodeLog.StandardError;
 
@@ -26,7 +28,7 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
     public CanaryStarter? Canaries { get; init; }
 
     /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
-    public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));
+    public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout), time);
 
     /// <summary>Returns the gateway's reply unchanged, even a refusal.</summary>
     public Task<object> Ask(HttpContext http, object message, TimeSpan timeout) =>

@@ -59,8 +59,8 @@ public static class NodeServices
         services.TryAddSingleton<IAkkaHaClient>(s =>
         {
             var caller = $"{AppDomain.CurrentDomain.FriendlyName}@{s.GetRequiredService<NodeSettings>().Node}";
-            var requests = NodeRequests.InProcess(s.GetRequiredService<NodeGateway>(), caller);
-            return new NodeClient(requests, s.GetRequiredService<TimeProvider>());
+            var time = s.GetRequiredService<TimeProvider>();
+            return new NodeClient(NodeRequests.InProcess(s.GetRequiredService<NodeGateway>(), caller, time), time);
         });
         services.AddHostedService<NodeService>();
         services.AddHostedService<ClusterMeter>();

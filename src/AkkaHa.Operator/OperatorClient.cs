@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
@@ -8,10 +9,6 @@ namespace AkkaHa.Operator;
 internal sealed class OperatorClient : IAsyncDisposable
 {
     private static readonly string Me = $"{Environment.UserName}@{Environment.MachineName}";
-
-    // A CRM on an overloaded host loses its authority for seconds. 'add --all' and scripts must not fail over that.
-    private const int Retries = 20;
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly IGatewayConnection _connection;
 
@@ -37,13 +34,9 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <exception cref="OperatorException">It was refused, or the node did not respond.</exception>
     public async Task<T> Ask<T>(NodeEndpoint node, IOperatorRequest<T> request, TimeSpan? timeout = null)
     {
-        var answer = await Send(node, request, timeout).ConfigureAwait(false);
-        for (var retry = 0; retry < Retries && answer is CommandRefused { IsCrmInactive: true }; retry++)
-        {
-            await Task.Delay(RetryPause, SystemClock.Instance).ConfigureAwait(false);
-            answer = await Send(node, request, timeout).ConfigureAwait(false);
-        }
-
+        var answer = await CrmRetry
+            .SendAsync(() => Send(node, request, timeout), SystemClock.Instance, CancellationToken.None)
+            .ConfigureAwait(false);
         return answer switch
         {
             T expected => expected,

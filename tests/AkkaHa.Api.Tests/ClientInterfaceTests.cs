@@ -146,8 +146,21 @@ public sealed class ClientInterfaceTests
         Assert.Equal(expected, (await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status);
     }
 
-    private static IAkkaHaClient InProcess(Func<object, object> answer) =>
-        new NodeClient(new NodeRequests((message, _, _) => Task.FromResult(answer(message))), TimeProvider.System);
+    [Fact]
+    public async Task A_command_outlasts_a_brief_loss_of_the_CRMs_authority_and_a_query_reports_it()
+    {
+        var inactive = new CommandRefused("no CRM") { IsCrmInactive = true };
+        var answers = new Queue<object>([inactive, new CommandAccepted(7), inactive]);
+        var client = InProcess(_ => answers.Dequeue());
+
+        Assert.Equal(7, (await client.RestartAsync("vm:100")).Index);
+        var refused = await Assert.ThrowsAsync<AkkaHaException>(() => client.GetOptionsAsync());
+        Assert.Equal("no CRM", refused.Message);
+    }
+
+    private static IAkkaHaClient InProcess(Func<object, object> answer) => new NodeClient(
+        new NodeRequests((message, _, _) => Task.FromResult(answer(message)), TimeProvider.System),
+        TimeProvider.System);
 
     private sealed class NewerNode : HttpMessageHandler
     {

@@ -22,7 +22,9 @@ internal static class DescriptionWriter
         builder.Services.AddOpenApi("v1", Describe);
         builder.WebHost.UseKestrelCore();
         await using var web = builder.Build();
-        AllEndpoints.Map(web, new Gateway((_, _, _) => throw new InvalidOperationException("Nobody is asked."), _ => { }), new PeerApis([]), TimeProvider.System);
+        var gateway = new Gateway(
+            (_, _, _) => throw new InvalidOperationException("Nobody is asked."), _ => { }, TimeProvider.System);
+        AllEndpoints.Map(web, gateway, new PeerApis([]), TimeProvider.System);
         // Otherwise the endpoints are known only after the server has started.
         web.UseRouting().UseEndpoints(_ => { });
         var document = await web.Services.GetRequiredKeyedService<IOpenApiDocumentProvider>("v1").GetOpenApiDocumentAsync();

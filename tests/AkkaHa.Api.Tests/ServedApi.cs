@@ -184,8 +184,11 @@ internal sealed class ServedApi : IAsyncDisposable
             return [.. Asked.OfType<T>()];
     }
 
-    private Gateway Gateway(AccessList? list) =>
-        new(Ask, Recorded.Add) { AccessList = list, Canaries = new(() => Settings!, TimeProvider.System) };
+    private Gateway Gateway(AccessList? list) => new(Ask, Recorded.Add, TimeProvider.System)
+    {
+        AccessList = list,
+        Canaries = new(() => Settings!, TimeProvider.System),
+    };
 
     private Task<object> Ask(object message, TimeSpan timeout, CancellationToken stop)
     {

@@ -28,7 +28,8 @@ internal sealed class ClusterMeter(NodeGateway gateway, TimeProvider time) : Bac
     {
         try
         {
-            return await ClusterSample.TakeAsync(NodeRequests.InProcess(gateway, "metrics"), stop).ConfigureAwait(false);
+            var node = NodeRequests.InProcess(gateway, "metrics", time);
+            return await ClusterSample.TakeAsync(node, stop).ConfigureAwait(false);
         }
         // A gap in the metrics is better than old values, and an exception here would stop the host.
         catch (Exception e) when (e is not OutOfMemoryException)

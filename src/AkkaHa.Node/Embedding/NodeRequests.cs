@@ -6,11 +6,14 @@ namespace AkkaHa.Node.Embedding;
 
 /// <summary>Sends operator messages to a node and reports every failure as an <see cref="AkkaHaException"/>.</summary>
 /// <param name="ask">Delivers a message for one caller; throws <see cref="TimeoutException"/>.</param>
-internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Task<object>> ask)
+/// <param name="time">The clock.</param>
+internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Task<object>> ask, TimeProvider time)
 {
     /// <summary>Requests of the program that embeds the node. The event log records its commands by name.</summary>
-    public static NodeRequests InProcess(NodeGateway gateway, string caller) => new((message, timeout, stop) =>
-        gateway.AskAsync((message as IAttributedRequest)?.AttributedTo(caller) ?? message, timeout, stop));
+    public static NodeRequests InProcess(NodeGateway gateway, string caller, TimeProvider time) => new(
+        (message, timeout, stop) =>
+            gateway.AskAsync((message as IAttributedRequest)?.AttributedTo(caller) ?? message, timeout, stop),
+        time);
 
     /// <summary>Returns the node's reply unchanged, even if it is a refusal.</summary>
     public async Task<object> SendAsync(object message, TimeSpan timeout, CancellationToken stop)
@@ -43,7 +46,10 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
             throw new AkkaHaException(HttpStatusCode.BadRequest, e.Message);
         }
 
-        return await SendAsync(message, message.Timeout, stop).ConfigureAwait(false) switch
+        // A query is not repeated, so that the page and the metrics show an outage without delay.
+        Task<object> Send() => SendAsync(message, message.Timeout, stop);
+        var answer = message.Needs == Access.View ? Send() : CrmRetry.SendAsync(Send, time, stop);
+        return await answer.ConfigureAwait(false) switch
         {
             TReply reply => convert(reply),
             CommandRefused refused => throw new AkkaHaException(

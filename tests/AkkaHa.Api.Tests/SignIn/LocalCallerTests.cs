@@ -23,8 +23,10 @@ public sealed class LocalCallerTests
         var socket = Path.Combine(folder, "api.sock");
         try
         {
+            var gateway = new Gateway(
+                (message, _, _) => Task.FromResult(Answers.To(message)), _ => { }, TimeProvider.System);
             await using var server = await ApiServer.OnSocket(
-                socket, "nogroup", Role.Operator, new Gateway((message, _, _) => Task.FromResult(Answers.To(message)), _ => { }), TimeProvider.System, CancellationToken.None);
+                socket, "nogroup", Role.Operator, gateway, TimeProvider.System, CancellationToken.None);
             Assert.Equal("200", await Ask("nogroup", socket, "/v1/status"));
             Assert.Equal("403", await Ask("nogroup", socket, "/v1/quorum/init", "-X", "POST"));
             Assert.Equal("000", await Ask("daemon", socket, "/v1/status"));

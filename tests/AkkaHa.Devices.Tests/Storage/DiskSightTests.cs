@@ -71,7 +71,9 @@ public sealed class DiskSightTests : IDisposable
             "/dev/disk/by-path/ip-10.0.0.9:3260-iscsi-iqn.2026-01.lab:t-lun-1", "/dev/rbd/pool/image", "/dev/mapper/vg-lv",
         ];
 
-        Assert.Equal(["iscsi:iqn.2026-01.lab:t/1", "rbd:pool//image", "/dev/vg/lv"], DiskResolver.OwnNames(links).Select(name => name.Key));
+        Assert.Equal(
+            ["iscsi:iqn.2026-01.lab:t/1", "rbd:pool//image", "/dev/vg/lv"],
+            DiskResolver.OwnNames(links).Select(name => name.Key));
     }
 
     [Fact]
