@@ -589,6 +589,7 @@ internal static class Samples
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
         new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7), IsRepeated = true },
         new Order.Stop(_session, _vm, _token) { LostStorage = "nfs" },
+        new Order.Stop(_session, _vm, _token) { Within = TimeSpan.Zero, IsPowerOff = true },
         new Order.Stop(_session, _vm, _token) { MemoryMib = 65536, KillTimeout = TimeSpan.FromMinutes(3) },
         new Order.Receive(_session, _definition, _token) { Epoch = _epoch },
         new Order.Send(_session, _vm, _token, "unix:/run/in") { MemoryMib = 65536, Target = _session },

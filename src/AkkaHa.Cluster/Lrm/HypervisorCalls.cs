@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
 
@@ -40,6 +41,10 @@ internal sealed class HypervisorCalls(
             case GuestEffect.Start start:
                 var guest = VmDefinitions.Of(start.Definition) with { MayRestoreMemory = start.MayRestoreMemory };
                 Await(devices.VmHost.StartAsync(guest, start.Token, NewStartCancellation()));
+                break;
+            case GuestEffect.ShutDown { IsPowerOff: true }
+                when devices.VmHost is IGuestHost { Control: IPowerOff platform }:
+                Await(PowerOffAsync(platform));
                 break;
             case GuestEffect.ShutDown shutDown:
                 var timeout = shutDown.Within ?? node.Times.StopTimeoutOf(shutDown.MemoryMib);
@@ -92,6 +97,12 @@ internal sealed class HypervisorCalls(
         _starting?.Cancel();
         _starting?.Dispose();
         _stopping?.Dispose();
+    }
+
+    private async Task<StopOutcome> PowerOffAsync(IPowerOff platform)
+    {
+        await platform.PowerOffAsync(id, stopped).ConfigureAwait(false);
+        return await devices.VmHost.StopAsync(id, TimeSpan.Zero, stopped).ConfigureAwait(false);
     }
 
     private void Send(Order.Send send)

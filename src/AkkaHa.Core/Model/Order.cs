@@ -61,6 +61,12 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
         /// <summary>The storage whose loss is the reason for the kill; null if the order is unconditional.</summary>
         public string? LostStorage { get; init; }
 
+        /// <summary>
+        /// Whether an operator has asked for a stop without a shutdown. Unlike the kill of a second copy, or of a guest
+        /// without its storage, it may take the time that the platform's own hard stop needs.
+        /// </summary>
+        public bool IsPowerOff { get; init; }
+
         /// <summary>This order, or only a report if the guest's storage works again.</summary>
         public Order Rechecked(GuestReport? guest, IReadOnlyDictionary<string, StorageSight> storages) =>
             LostStorage is { } storage && !storages.GetValueOrDefault(storage).HasFailed

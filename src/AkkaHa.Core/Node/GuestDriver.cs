@@ -263,7 +263,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private GuestStep ShutDown(Order.Stop order) => IsStopWithdrawn
         ? Stay()
         : (this with { IsShuttingDown = order.Within != TimeSpan.Zero }).AwaitExit(
-            new GuestEffect.ShutDown(order.Within, order.MemoryMib),
+            new GuestEffect.ShutDown(order.Within, order.MemoryMib, order.IsPowerOff),
             (g, outcome) => (g with { WasAskedToStop = outcome.IsGone }).Stopped(order, outcome),
             (g, why) => g.IsShuttingDown && g.Waiting is not null
                 ? g.Stay()

@@ -42,7 +42,7 @@ internal abstract record GuestEffect
     /// <summary>
     /// Shut the guest down, by default within the node's timeout. Returns a <see cref="StopOutcome"/>.
     /// </summary>
-    public sealed record ShutDown(TimeSpan? Within, int MemoryMib = 0) : Work;
+    public sealed record ShutDown(TimeSpan? Within, int MemoryMib = 0, bool IsPowerOff = false) : Work;
 
     /// <summary>Kill its process. Returns a <see cref="StopOutcome"/>.</summary>
     public sealed record Kill : Work;

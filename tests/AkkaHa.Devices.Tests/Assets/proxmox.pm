@@ -36,9 +36,11 @@ sub task {
 
 sub PVE::API2::Qemu::vm_start { task('qm', 'start', $_[1]) }
 sub PVE::API2::Qemu::vm_shutdown { task('qm', 'shutdown', $_[1]) }
+sub PVE::API2::Qemu::vm_stop { task('qm', 'stop', $_[1]) }
 sub PVE::API2::Qemu::migrate_vm { task('qm', 'migrate', $_[1]) }
 sub PVE::API2::LXC::Status::vm_start { task('pct', 'start', $_[1]) }
 sub PVE::API2::LXC::Status::vm_shutdown { task('pct', 'shutdown', $_[1]) }
+sub PVE::API2::LXC::Status::vm_stop { task('pct', 'stop', $_[1]) }
 sub PVE::API2::LXC::migrate_vm { task('pct', 'migrate', $_[1]) }
 sub PVE::INotify::inotify_init { }
 sub PVE::INotify::nodename { $root =~ s{.*/}{}r }

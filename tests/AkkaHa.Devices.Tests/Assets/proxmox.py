@@ -351,6 +351,9 @@ elif verb == 'start':
 elif verb == 'shutdown':
     with task('qmshutdown'), file_lock():
         die('VM quit/powerdown failed - got timeout') if options == ['--timeout', '0'] else stop()
+elif verb == 'stop' and is_vm:
+    with task('qmstop'), file_lock():
+        stop('quit')
 elif verb in ('migrate', 'migrateall'):
     with task('qmigrate' if is_vm else 'vzmigrate', is_bulk=verb == 'migrateall'):
         with file_lock(f'var/lock/pve-manager/pve-migrate-{vmid}'):

@@ -105,6 +105,7 @@ internal static class Orders
             Within = hasLostStorage
                 ? TimeSpan.Zero
                 : resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition),
+            IsPowerOff = resource.StopWithin == TimeSpan.Zero && !hasLostStorage && !resource.IsSplit,
             MemoryMib = guest.MemoryMib,
             KillTimeout = isFencedIfHung ? GuestTimeouts.KillOnLostStorage(guest.MemoryMib) : GuestTimeouts.Kill(guest),
             LostStorage = maySpare ? resource.LostStorage : null,

@@ -21,7 +21,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through its API and its tools.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts
+        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts, IPowerOff
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -128,6 +128,11 @@ internal sealed class ProxmoxHypervisor
         _guests.TryGetValue(id, out var guest)
             ? _lifecycle.StopAsync(guest, timeout, cancellationToken)
             : Task.FromResult(new StopOutcome(StopVerdict.NotRunning, $"{id} does not run on this node."));
+
+    public Task PowerOffAsync(ResourceId id, CancellationToken cancellationToken) =>
+        _guests.TryGetValue(id, out var guest)
+            ? _lifecycle.PowerOffAsync(guest, cancellationToken)
+            : Task.CompletedTask;
 
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         StopAsync(id, TimeSpan.Zero, cancellationToken);

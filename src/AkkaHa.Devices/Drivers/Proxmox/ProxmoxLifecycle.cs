@@ -14,6 +14,9 @@ internal sealed class ProxmoxLifecycle(
     private static readonly TimeSpan MonitorGrace = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ToolMargin = TimeSpan.FromSeconds(15);
 
+    // Proxmox waits 10 s for the configuration's lock, and gives a QEMU that does not answer 15 s.
+    private static readonly TimeSpan PowerOffTimeout = TimeSpan.FromSeconds(30);
+
     public async Task<StartOutcome> StartAsync(GuestWatcher guest, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var id = guest.Id;
@@ -87,6 +90,16 @@ internal sealed class ProxmoxLifecycle(
         return new(StopVerdict.Stopped, $"{guest.Id} has shut down.");
     }
 
+    /// <summary>Unlike a kill, Proxmox's Stop calls the hookscript before it, and applies pending changes.</summary>
+    public async Task PowerOffAsync(GuestWatcher guest, CancellationToken cancellationToken)
+    {
+        if (!guest.HasProcess)
+            return;
+        guest.ExpectExit(GuestExitReason.Stopped);
+        await helper.RunAsync(new(guest.Id, "stop", [], PowerOffTimeout), cancellationToken).ConfigureAwait(false);
+        guest.TryFinish();
+    }
+
     public async Task<StopOutcome> KillAsync(GuestWatcher guest)
     {
         var (id, host) = (guest.Id, cluster.Host);
@@ -132,6 +145,9 @@ internal sealed class ProxmoxLifecycle(
             return Wait("Proxmox's own HA manages it too. Run: akkaha proxmox switch-over");
         if (ProxmoxOperation.Find(cluster, id, view) is { } operation)
             return new(StartVerdict.Waiting, $"waits on {view.Self} for {operation.Text}");
+        // A cleanup that finds a new process skips its work, and locks the configuration for 30 s.
+        if (id.Kind == ResourceKind.Vm && new ProxmoxProcesses(cluster.Host).IsCleaningUp(id))
+            return Wait("it is cleaning up after the guest's last run");
         if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
             return view.IsQuorate ? new(StartVerdict.HostLacks, $"{view.Self} cannot run {id}: {problem}.") : Wait(problem);
         var config = view.Guests[id];

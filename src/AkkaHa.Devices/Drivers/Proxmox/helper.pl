@@ -18,11 +18,13 @@ my %methods = (
     vm => {
         start => ['PVE::API2::Qemu', 'vm_start'],
         shutdown => ['PVE::API2::Qemu', 'vm_shutdown'],
+        stop => ['PVE::API2::Qemu', 'vm_stop'],
         migrate => ['PVE::API2::Qemu', 'migrate_vm'],
     },
     ct => {
         start => ['PVE::API2::LXC::Status', 'vm_start'],
         shutdown => ['PVE::API2::LXC::Status', 'vm_shutdown'],
+        stop => ['PVE::API2::LXC::Status', 'vm_stop'],
         migrate => ['PVE::API2::LXC', 'migrate_vm'],
     },
 );

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Host.Hypervisors;
 /// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
 internal sealed class DriverSet
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder,
-        IDiskErrorRecovery, IOperationAbort
+        IDiskErrorRecovery, IOperationAbort, IPowerOff
 {
     private readonly IReadOnlyList<IHypervisor> _drivers;
     private readonly ConcurrentDictionary<ResourceId, IHypervisor> _running = new();
@@ -96,6 +96,9 @@ internal sealed class DriverSet
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         MigrateAsync(id, driver => driver.MigrationAsync(id, cancellationToken), MigrationStage.None);
+
+    public Task PowerOffAsync(ResourceId id, CancellationToken cancellationToken) =>
+        (Running(id) as IPowerOff)?.PowerOffAsync(id, cancellationToken) ?? Task.CompletedTask;
 
     public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         (Running(id) as IGuestControl)?.ResetAsync(id, cancellationToken)

@@ -45,6 +45,11 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
             LibC.Kill(process.Id, LibC.SigKill);
     }
 
+    /// <summary>Whether <c>qmeventd</c> runs <c>qm cleanup</c> for a VM, as it does after each exit.</summary>
+    public bool IsCleaningUp(ResourceId id) => Members("system.slice/qmeventd.service").Any(process =>
+        new HostProcess(process).CommandLine.Arguments.SkipWhile(word => word != "cleanup").ElementAtOrDefault(1)
+            == ProxmoxHost.Vmid(id));
+
     public bool IsOfUnit(ProcessStat process, string unit) =>
         Members($"system.slice/{unit}").Any(member => member.Id == process.Id);
 

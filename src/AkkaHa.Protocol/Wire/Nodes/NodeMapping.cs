@@ -32,6 +32,7 @@ internal static class NodeMapping
                 (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
         wire.MayRestoreMemory = order is Order.Start { MayRestoreMemory: true };
         wire.StopIsRepeated = order is Order.Stop { IsRepeated: true };
+        wire.IsPowerOff = order is Order.Stop { IsPowerOff: true };
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
         if (order is Order.Stop { KillTimeout: { } killTimeout })
@@ -54,6 +55,7 @@ internal static class NodeMapping
         {
             Within = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),
             IsRepeated = wire.StopIsRepeated,
+            IsPowerOff = wire.IsPowerOff,
             MemoryMib = wire.MemoryMib,
             KillTimeout = TimeMapping.Duration(wire.HasKillTimeoutTicks, wire.KillTimeoutTicks),
             LostStorage = wire.LostStorage is "" ? null : wire.LostStorage,

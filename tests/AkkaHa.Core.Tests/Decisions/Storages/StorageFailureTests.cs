@@ -69,6 +69,30 @@ public sealed class StorageFailureTests
         Assert.Equal(Cluster.Node(1), stop.Session.Node);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_operators_hard_stop_is_left_to_the_platform_unless_the_storage_has_failed(bool hasFailed)
+    {
+        var cluster = Nodes(2);
+        cluster.Add(1, on: 1).Run();
+        if (hasFailed)
+            cluster.See(1, "nfs", Failed);
+        DecideOnce();
+
+        cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped) { StopWithin = TimeSpan.Zero });
+        DecideOnce();
+
+        var stop = Assert.IsType<Order.Stop>(Assert.Single(Orders.Outstanding(cluster.State, cluster.Seen())));
+        Assert.Equal((TimeSpan.Zero, !hasFailed), (stop.Within, stop.IsPowerOff));
+
+        void DecideOnce()
+        {
+            foreach (var command in Manager.Decide(cluster.State, cluster.Seen(), ManagerSettings.Default))
+                cluster.Give(command);
+        }
+    }
+
     [Fact]
     public void A_storage_that_answers_before_the_order_arrives_is_no_reason_for_a_kill()
     {

@@ -75,6 +75,35 @@ public sealed class ProxmoxHelperTests : StandInCluster
         Assert.Equal(GuestExitReason.Stopped, await _a.NextExit());
     }
 
+    [Fact]
+    public async Task A_hard_stop_is_a_task_of_Proxmox_and_no_crash()
+    {
+        await Boot();
+
+        await _a.Driver.PowerOffAsync(_vm, CancellationToken.None);
+
+        Assert.Contains(ProxmoxTask.All(_a.Host), task => task is { Type: "qmstop", IsOk: true });
+        Assert.Equal(GuestExitReason.Stopped, await _a.NextExit());
+        Assert.Equal(StopVerdict.NotRunning, (await _a.Driver.StopAsync(_vm, TimeSpan.Zero)).Verdict);
+    }
+
+    [Theory]
+    [InlineData("100", StartVerdict.Waiting)]
+    [InlineData("101", StartVerdict.Started)]
+    public async Task A_start_waits_only_for_the_cleanup_of_its_own_VM(string vmid, StartVerdict expected)
+    {
+        using var cleanup = ChildProcess.Start(new("perl", ["-e", "sleep 120", "cleanup", vmid, "0", "0"]));
+        const string Cgroup = "a/sys/fs/cgroup/system.slice/qmeventd.service";
+        Directory.CreateDirectory(_folder[Cgroup]);
+        _folder.Write($"{Cgroup}/cgroup.procs", $"{cleanup.Process.Id}\n");
+
+        var outcome = await _a.Start();
+        await cleanup.Process.KillAndWaitAsync(StandInNode.Timeout, TimeProvider.System);
+
+        Assert.Equal(expected, outcome.Verdict);
+        Assert.True((await _a.Start()).Runs);
+    }
+
     private List<int> Helpers() => Numbers("a/perl-loads");
 
     private List<int> Numbers(string file) => File.Exists(_folder[file])
