@@ -34,14 +34,7 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
     }
 
     /// <summary>A restored log knows only where each guest ran until its backup.</summary>
-    public void Rewind()
-    {
-        foreach (var guest in board.State.Resources.Values)
-        {
-            if ((guest.Owner?.Node ?? guest.LastNode) is { } node)
-                _lastNodes[guest.Id] = node;
-        }
-    }
+    public void Rewind() => TakeLastNodesFromLog(board.State.Resources.Values);
 
     public void Runs(Machine machine, Guest guest)
     {
@@ -84,6 +77,9 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
     {
         board.Checked();
         var machine = world.Machine(proof.Boot.Node);
+        // A host that dies just after a manual migration onto it has told nobody that the guest ran there.
+        TakeLastNodesFromLog(
+            board.State.Resources.Values.Where(guest => _lastNodes.GetValueOrDefault(guest.Id) == machine.Name));
         world.Trace.Add("log", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind})");
         // A boot may outlive a proof by the bound or by its own report, provided that it runs no guests.
         var mustBeOver = proof.Kind is not (ProofKind.Bound or ProofKind.EmptyBoot);
@@ -92,6 +88,15 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         {
             board.Violated("S3", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind}), but that boot is alive and runs "
                 + (machine.Guests.Count == 0 ? "nothing." : string.Join(", ", machine.Guests.Keys) + "."));
+        }
+    }
+
+    private void TakeLastNodesFromLog(IEnumerable<ResourceRecord> guests)
+    {
+        foreach (var guest in guests)
+        {
+            if ((guest.Owner?.Node ?? guest.LastNode) is { } node)
+                _lastNodes[guest.Id] = node;
         }
     }
 
