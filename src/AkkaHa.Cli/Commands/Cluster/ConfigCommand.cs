@@ -91,7 +91,9 @@ internal static class ConfigCommand
         try
         {
             string[] editor = ["-c", "eval \"${VISUAL:-${EDITOR:-$(command -v editor || echo vi)}}\" '\"$0\"'", path];
-            if (await TerminalTool.RunAsync("sh", editor, new Dictionary<string, string>()).ConfigureAwait(false) != 0)
+            // Ctrl-C is a key of the editor, and must not end it.
+            var editing = TerminalTool.RunAsync("sh", editor, new Dictionary<string, string>(), CancellationToken.None);
+            if (await editing.ConfigureAwait(false) != 0)
                 throw new OperatorException("The editor failed. Nothing was changed.");
             var change = new ChangeConfig { Text = ReadText(path), BasedOn = shown.Revision };
             var report = change.Text == shown.Text ? null : await client.Ask(node, change)
