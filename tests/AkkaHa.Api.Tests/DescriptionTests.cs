@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Reflection;
 using AkkaHa.Client;
 using AkkaHa.Core.State;

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAM = Path(os.environ.get("AKKAHA", ROOT / "src/AkkaHa.Cli/bin/Release/net10.0/akkaha")).resolve()
+PROGRAM = Path(os.environ.get("AKKAHA", ROOT / "src/AkkaHa.Cli/bin/Release/net11.0/akkaha")).resolve()
 CANARY = ROOT / "src/AkkaHa.Devices/Drills/Canary/canary.bin"
 
 

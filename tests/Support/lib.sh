@@ -4,7 +4,7 @@ set -euo pipefail
 export PATH="$PATH:/usr/sbin:/sbin"
 checkout="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 # shellcheck disable=SC2034
-program="${AKKAHA:-$checkout/src/AkkaHa.Cli/bin/Release/net10.0/akkaha}"
+program="${AKKAHA:-$checkout/src/AkkaHa.Cli/bin/Release/net11.0/akkaha}"
 
 # needs NEED...: exits as skipped unless each is there. A need is 'root', a program, or an absolute path.
 needs() {

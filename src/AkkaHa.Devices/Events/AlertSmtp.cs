@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Linux.Security;
+using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
@@ -71,7 +72,7 @@ internal sealed class AlertSmtp(SmtpSettings server, TimeSpan timeout, TimeProvi
         await client.ConnectAsync(server.Host, server.Port, Security, stop).ConfigureAwait(false);
         if (server.Login is var (user, passwordFile))
             await client.AuthenticateAsync(user, SecretFile.Read(passwordFile), stop).ConfigureAwait(false);
-        await client.SendAsync(message, stop).ConfigureAwait(false);
+        await client.SendAsync(new SendRequest(message), stop).ConfigureAwait(false);
         // The server has the mail, so a failure from here on must not send it again.
         await client.DisconnectAsync(quit: true, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

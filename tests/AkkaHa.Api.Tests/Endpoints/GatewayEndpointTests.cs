@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;

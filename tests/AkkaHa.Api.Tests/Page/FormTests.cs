@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using AkkaHa.Client;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
