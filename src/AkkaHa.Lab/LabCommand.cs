@@ -285,7 +285,7 @@ internal static class LabCommand
             var report = await run(lab, limit, progress, stop).ConfigureAwait(false);
             keep = !report.Passed;
             if (keep)
-                await Console.Error.WriteLineAsync($"the lab's files are kept in {lab.Plan.DirectoryPath}").ConfigureAwait(false);
+                Console.Error.WriteLine($"the lab's files are kept in {lab.Plan.DirectoryPath}");
             await Show(report, json, reports, progress).ConfigureAwait(false);
             return report.Passed ? ExitCodes.Ok : ExitCodes.Failed;
         }

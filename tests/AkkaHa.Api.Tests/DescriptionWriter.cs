@@ -71,9 +71,12 @@ internal static class DescriptionWriter
             operation.Responses!["default"] = new OpenApiResponse
             {
                 Description = "The request was refused. The body gives the reason.",
-                Content = new Dictionary<string, OpenApiMediaType>
+                Content = new Dictionary<string, IOpenApiMediaType>
                 {
-                    ["application/json"] = new() { Schema = new OpenApiSchemaReference(nameof(Refusal), context.Document) },
+                    ["application/json"] = new OpenApiMediaType
+                    {
+                        Schema = new OpenApiSchemaReference(nameof(Refusal), context.Document),
+                    },
                 },
             };
         });

@@ -32,9 +32,9 @@ internal static class CompletionCommand
         var shell = new Argument<string>("shell") { Description = "bash or zsh." };
         shell.AcceptOnlyFromAmong("bash", "zsh");
         var command = new Command("completion", "Print a shell completion script.") { shell };
-        command.SetAction(async (parsed, _) =>
+        command.SetAction(parsed =>
         {
-            await Console.Out.WriteLineAsync(parsed.GetValue(shell) == "bash" ? Bash : Zsh).ConfigureAwait(false);
+            Console.WriteLine(parsed.GetValue(shell) == "bash" ? Bash : Zsh);
             return ExitCodes.Ok;
         });
         return command;

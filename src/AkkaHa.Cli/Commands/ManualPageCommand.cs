@@ -10,9 +10,9 @@ internal static class ManualPageCommand
     public static Command Create(RootCommand root)
     {
         var command = new Command("manual-page", "Write the manual page akkaha(1).") { Hidden = true };
-        command.SetAction(async (_, _) =>
+        command.SetAction(_ =>
         {
-            await Console.Out.WriteAsync(Of(root)).ConfigureAwait(false);
+            Console.Write(Of(root));
             return ExitCodes.Ok;
         });
         return command;

@@ -30,7 +30,7 @@ internal static class ProgressWatch
             }
 
             if (line != shown)
-                await output.WriteLineAsync(shown = line).ConfigureAwait(false);
+                output.WriteLine(shown = line);
             await Task.Delay(Interval, time, stop).ConfigureAwait(false);
         }
     }

@@ -151,7 +151,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
 
         if (settings.Api.Socket is not { } socket)
             return false;
-        await Console.Out.WriteLineAsync("All nodes are up; the cluster is forming.").ConfigureAwait(false);
+        Console.WriteLine("All nodes are up; the cluster is forming.");
         for (var began = time.GetTimestamp();
             time.GetElapsedTime(began) < _formTimeout;
             await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false))

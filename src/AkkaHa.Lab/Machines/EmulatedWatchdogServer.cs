@@ -27,7 +27,7 @@ public static class EmulatedWatchdogServer
     {
         if (arguments is not [var machines])
         {
-            await Console.Error.WriteLineAsync("usage: MACHINES-FOLDER").ConfigureAwait(false);
+            Console.Error.WriteLine("usage: MACHINES-FOLDER");
             return 2;
         }
 

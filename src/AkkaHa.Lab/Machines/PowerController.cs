@@ -36,7 +36,7 @@ public sealed class PowerControllerServer
     {
         if (arguments is not [var socketPath, var machinesDirectory])
         {
-            await Console.Error.WriteLineAsync("usage: power-controller SOCKET MACHINES_FOLDER").ConfigureAwait(false);
+            Console.Error.WriteLine("usage: power-controller SOCKET MACHINES_FOLDER");
             return 2;
         }
         var server = new PowerControllerServer(machinesDirectory, new ToolRunner(time), time);
@@ -57,8 +57,7 @@ public sealed class PowerControllerServer
         }
         catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"The power controller cannot listen on {socketPath}: {e.Message}")
-                .ConfigureAwait(false);
+            Console.Error.WriteLine($"The power controller cannot listen on {socketPath}: {e.Message}");
             return 1;
         }
     }

@@ -50,22 +50,21 @@ internal static class EventsCommand
                         if (parsed.GetValue(json))
                             await JsonOption.Write(StatusAnswers.Of(e)).ConfigureAwait(false);
                         else
-                            await Console.Out.WriteLineAsync(EventText.Line(e, isLocal: !Console.IsOutputRedirected))
-                                .ConfigureAwait(false);
+                            Console.WriteLine(EventText.Line(e, isLocal: !Console.IsOutputRedirected));
                     }
 
                     silent.IntersectWith(reply.Gaps.Select(gap => gap.Node));
                     foreach (var gap in reply.Gaps.Where(gap => silent.Add(gap.Node)))
-                        await Console.Error.WriteLineAsync($"note: {gap.Text}.").ConfigureAwait(false);
+                        Console.Error.WriteLine($"note: {gap.Text}.");
                     if (!parsed.GetValue(follow))
                     {
                         foreach (var report in reply.Outages.Where(o => IsAbout(o, about)).Select(OutageTexts.Report))
-                            await Console.Error.WriteLineAsync($"open: {report}.").ConfigureAwait(false);
+                            Console.Error.WriteLine($"open: {report}.");
                         if (printed.Count == 0)
                         {
-                            await Console.Error.WriteLineAsync(
+                            Console.Error.WriteLine(
                                 $"No events{(about is null ? "" : $" about {about}")} since "
-                                + $"{from.ToLocalTime():yyyy-MM-dd HH:mm:ss zzz}.").ConfigureAwait(false);
+                                + $"{from.ToLocalTime():yyyy-MM-dd HH:mm:ss zzz}.");
                         }
                         return ExitCodes.Ok;
                     }

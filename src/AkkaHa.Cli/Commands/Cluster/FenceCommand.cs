@@ -64,9 +64,8 @@ internal static class FenceCommand
                     await JsonOption.Write(StatusAnswers.Of(report)).ConfigureAwait(false);
                 foreach (var r in parsed.GetValue(json) ? [] : report.Results)
                 {
-                    await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                        $"{r.Node,-8} level {r.Level} {(r.Works ? "ok  " : "FAIL")} {r.Device} ({r.Kind}{(r.ProvesOff ? "" : ", no proof")}): {r.Detail}"))
-                        .ConfigureAwait(false);
+                    Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                        $"{r.Node,-8} level {r.Level} {(r.Works ? "ok  " : "FAIL")} {r.Device} ({r.Kind}{(r.ProvesOff ? "" : ", no proof")}): {r.Detail}"));
                 }
 
                 return report.Results.All(r => r.Works) ? ExitCodes.Ok : ExitCodes.Failed;
@@ -105,8 +104,7 @@ internal static class FenceCommand
             return async (client, endpoint, _) =>
             {
                 await OperatorCommand.Commit(client, endpoint, order).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync("Run 'akkaha fence status' to see the progress.")
-                    .ConfigureAwait(false);
+                Console.WriteLine("Run 'akkaha fence status' to see the progress.");
                 return ExitCodes.Ok;
             };
         });
@@ -151,9 +149,8 @@ internal static class FenceCommand
                 var bootId = parsed.GetValue(boot) ?? node.Boot;
                 var confirmation = new ConfirmOff(name, new BootId(bootId)) { IsForced = parsed.GetValue(force) };
                 var accepted = await client.Ask(endpoint, confirmation).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync(FormattableString.Invariant(
-                    $"boot {bootId} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
-                    .ConfigureAwait(false);
+                Console.WriteLine(FormattableString.Invariant(
+                    $"boot {bootId} of {name} is proven off by confirmation, committed by entry {accepted.Index}"));
                 return ExitCodes.Ok;
             };
         });
@@ -167,7 +164,7 @@ internal static class FenceCommand
                 .ConfigureAwait(false);
             foreach (var e in reply.Events.Where(
                 e => e.Kind == EventKinds.NodeLost || e.Kind.StartsWith("fence-", StringComparison.Ordinal)))
-                await Console.Out.WriteLineAsync(EventText.Line(e)).ConfigureAwait(false);
+                Console.WriteLine(EventText.Line(e));
             return ExitCodes.Ok;
         });
 

@@ -89,12 +89,12 @@ internal static class MaintenanceCommands
                 if ((ArbiterAdvice(status, command.Node) ?? RunningGuestsRefusal(status, command.Node)) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync(
+                Console.WriteLine(
                     $"First point the fence devices of {command.Node} at the new machine, on all nodes. "
                     + "A device that still controls the old machine lets guests run twice.\n"
                     + $"Then run on the new machine: akkaha setup --join NODE --name {command.Node}. "
                     + "Or copy the old /etc/akkaha to it and start the daemon. "
-                    + "It receives its vote and the state log automatically.").ConfigureAwait(false);
+                    + "It receives its vote and the state log automatically.");
                 return ExitCodes.Ok;
             };
         });
@@ -185,7 +185,7 @@ internal static class MaintenanceCommands
                 {
                     var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
                     if (VoteWarning(quorum, host) is { } warning)
-                        await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+                        Console.Error.WriteLine(warning);
                 }
 
                 if (drained is { } draining && waitSeconds is { } seconds)

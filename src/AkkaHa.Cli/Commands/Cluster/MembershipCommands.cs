@@ -59,7 +59,7 @@ internal static class MembershipCommands
         var removal = new ChangeNode(node, Removes: true);
         await client.Ask<NodeChangeProgress>(endpoint, removal).ConfigureAwait(false);
         if (SpareVoteWarning(quorum, node) is { } warning)
-            await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+            Console.Error.WriteLine(warning);
         await Repeat(async () =>
             (await client.Ask<NodeChangeProgress>(endpoint, removal).ConfigureAwait(false)).WaitsFor)
             .ConfigureAwait(false);
@@ -98,8 +98,7 @@ internal static class MembershipCommands
             }
             catch (OperatorException e) when (e.IsInputWrong)
             {
-                await Console.Error.WriteLineAsync($"Delete {node} from the files yourself: {e.Message}")
-                    .ConfigureAwait(false);
+                Console.Error.WriteLine($"Delete {node} from the files yourself: {e.Message}");
             }
 
             return "";

@@ -78,10 +78,9 @@ internal static class QuorumCommands
                     // Warn before the change: the cluster cannot notify the excluded voters.
                     foreach (var warning in VoteProblems.Unaware(excluded))
                     {
-                        await Console.Error.WriteLineAsync(
+                        Console.Error.WriteLine(
                             $"If this is accepted, {warning}. "
-                            + "'akkaha status' shows this warning until they have learned of the change.")
-                            .ConfigureAwait(false);
+                            + "'akkaha status' shows this warning until they have learned of the change.");
                     }
                     var order = new ForceExpected(count, excluded, parsed.GetValue(confirmed))
                     {
@@ -133,7 +132,7 @@ internal static class QuorumCommands
                     : null;
                 await OperatorCommand.PrintCommit(client.Ask(endpoint, request)).ConfigureAwait(false);
                 if (warning is not null)
-                    await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+                    Console.Error.WriteLine(warning);
                 return ExitCodes.Ok;
             };
         });

@@ -62,7 +62,7 @@ internal static class StatusCommand
             }
             catch (OperatorException e)
             {
-                await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
+                Console.Error.WriteLine(e.Message);
             }
 
             await Task.Delay(WatchInterval, SystemClock.Instance, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

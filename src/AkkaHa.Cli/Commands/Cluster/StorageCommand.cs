@@ -48,9 +48,9 @@ internal static class StorageCommand
 
             if (report.Storages.IsEmpty && report.Silent.IsEmpty)
             {
-                await Console.Out.WriteLineAsync(
+                Console.WriteLine(
                     "No storage is configured in akkaha.storage. "
-                    + "Guests cannot fail over with files or devices. Run: akkaha config edit").ConfigureAwait(false);
+                    + "Guests cannot fail over with files or devices. Run: akkaha config edit");
                 return ExitCodes.Ok;
             }
 
@@ -62,7 +62,7 @@ internal static class StorageCommand
             AnsiConsole.Console.WriteRemarks(
                 report.Storages.Select(s => ($"last error of {s.Storage} on {s.Node}", s.LastError)));
             foreach (var node in report.Silent)
-                await Console.Out.WriteLineAsync($"{node} does not answer").ConfigureAwait(false);
+                Console.WriteLine($"{node} does not answer");
             return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true) ? ExitCodes.Ok : ExitCodes.Failed;
         });
 

@@ -129,8 +129,7 @@ internal static class DrillCommand
                 table.AddText(row.Cells);
 
             if (rows.Count == 0)
-                await Console.Out.WriteLineAsync("No drills yet. Run: akkaha drill run maintenance NODE")
-                    .ConfigureAwait(false);
+                Console.WriteLine("No drills yet. Run: akkaha drill run maintenance NODE");
             else
                 AnsiConsole.Write(table);
             return ExitCodes.Ok;
@@ -198,8 +197,7 @@ internal static class DrillCommand
 
             var count =
                 reports.Count + await new RehearsalReports(client, endpoint).ExportAsync(to).ConfigureAwait(false);
-            await Console.Out.WriteLineAsync(FormattableString.Invariant($"{count} reports are in {to}"))
-                .ConfigureAwait(false);
+            Console.WriteLine(FormattableString.Invariant($"{count} reports are in {to}"));
             return ExitCodes.Ok;
         });
     }

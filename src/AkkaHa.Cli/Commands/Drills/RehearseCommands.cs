@@ -56,7 +56,7 @@ internal static class RehearseCommands
                 table.AddText(RehearsalText.Row(guest));
             AnsiConsole.Write(table);
             foreach (var hint in RehearsalText.Hints(guests))
-                await Console.Out.WriteLineAsync(hint).ConfigureAwait(false);
+                Console.WriteLine(hint);
             return ExitCodes.Ok;
         });
 }

@@ -49,9 +49,9 @@ internal static class ConsoleCommand
             });
         }
 
-        await Console.Error.WriteLineAsync($"Connected to {id}. Ctrl+] closes the console.").ConfigureAwait(false);
+        Console.Error.WriteLine($"Connected to {id}. Ctrl+] closes the console.");
         var hasLeft = await SerialConsole.AttachAsync(console, stop).ConfigureAwait(false);
-        await Console.Error.WriteLineAsync(hasLeft ? "" : $"\n{id} has stopped or migrated.").ConfigureAwait(false);
+        Console.Error.WriteLine(hasLeft ? "" : $"\n{id} has stopped or migrated.");
         return ExitCodes.Ok;
     }
 

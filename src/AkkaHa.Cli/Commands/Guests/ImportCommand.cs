@@ -54,7 +54,7 @@ internal static class ImportCommand
             return async (client, endpoint, _) =>
             {
                 foreach (var note in guest.Notes)
-                    await Console.Out.WriteLineAsync(note).ConfigureAwait(false);
+                    Console.WriteLine(note);
                 var existing = await client.Resources(endpoint, null).ConfigureAwait(false);
                 if (guest.Group is { } group)
                     await PutGroup(client, endpoint, group, existing.Groups).ConfigureAwait(false);
@@ -65,7 +65,7 @@ internal static class ImportCommand
                 foreach (var rule in guest.Rules)
                     await PutRule(client, endpoint, rule, existing.Rules, managed).ConfigureAwait(false);
                 foreach (var (key, value) in ResourceText.Hardware(guest.Definition))
-                    await Console.Out.WriteLineAsync($"{key}: {value}").ConfigureAwait(false);
+                    Console.WriteLine($"{key}: {value}");
                 var original = Path.GetFileNameWithoutExtension(parsed.GetValue(file)!.Name);
                 Console.WriteLine("Lock the original, so that Proxmox neither starts it nor deletes its disks: "
                     + $"qm set {(original.All(char.IsAsciiDigit) ? original : "VMID")} --protection 1 --lock migrate");

@@ -72,18 +72,18 @@ internal static class MoveCommands
             return ExitCodes.Ok;
         if (found is { Actual: "stopped", Requested: "stopped" or "disabled" })
         {
-            await Console.Out.WriteLineAsync(
-                $"{move.Id} is {found.Requested}; its next start will be on {move.Target}").ConfigureAwait(false);
+            Console.WriteLine(
+                $"{move.Id} is {found.Requested}; its next start will be on {move.Target}");
             return ExitCodes.Ok;
         }
 
-        await Console.Error.WriteLineAsync($"{move.Id} did not move to {move.Target}: it is {found?.Actual ?? "gone"}"
-            + $"{(found?.Node is { } at ? $" on {at}" : "")}. {found?.Reason}").ConfigureAwait(false);
+        Console.Error.WriteLine($"{move.Id} did not move to {move.Target}: it is {found?.Actual ?? "gone"}"
+            + $"{(found?.Node is { } at ? $" on {at}" : "")}. {found?.Reason}");
         if (found is { Actual: "started", Reason: "" })
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 $"Run 'akkaha events' for the reason. If its group prefers {found.Node}, "
-                + $"'akkaha set {move.Id} --failback off' prevents it from moving back.").ConfigureAwait(false);
+                + $"'akkaha set {move.Id} --failback off' prevents it from moving back.");
         }
         return ExitCodes.Failed;
     }

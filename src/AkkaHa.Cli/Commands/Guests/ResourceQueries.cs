@@ -56,7 +56,7 @@ internal static class ResourceQueries
                     : await new RehearsalReports(client, endpoint).TimesAsync(resource).ConfigureAwait(false);
                 var recovery = times.Select(time => ("recovery time", RehearsalText.Full(time)));
                 foreach (var (key, value) in ResourceText.Of(reply.Resources[0], reply.Rules).Concat(recovery))
-                    await Console.Out.WriteLineAsync($"{key + ":",-20}{value}").ConfigureAwait(false);
+                    Console.WriteLine($"{key + ":",-20}{value}");
                 return ExitCodes.Ok;
             };
         });

@@ -55,11 +55,10 @@ internal sealed class WaitOption
 
             var progress = resource is null ? $"{id} is no longer managed" : Progress(resource);
             if (progress != printed)
-                await Console.Out.WriteLineAsync(printed = progress).ConfigureAwait(false);
+                Console.WriteLine(printed = progress);
             if (resource is { Actual: "error" } && !status.IsStale)
             {
-                await Console.Error.WriteLineAsync($"Fix the cause, then run: akkaha clear {id}")
-                    .ConfigureAwait(false);
+                Console.Error.WriteLine($"Fix the cause, then run: akkaha clear {id}");
                 return ExitCodes.Failed;
             }
 

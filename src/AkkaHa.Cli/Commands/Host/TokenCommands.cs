@@ -33,10 +33,9 @@ internal static class TokenCommands
             {
                 var entry = await client.Ask(endpoint, new Submit(command)).ConfigureAwait(false);
                 // Standard output has only the token, so that it can be redirected to a file.
-                await Console.Out.WriteLineAsync(secret).ConfigureAwait(false);
-                await Console.Error.WriteLineAsync(FormattableString.Invariant(
-                    $"committed as entry {entry.Index}: {entry.Summary}. Store it now: it cannot be shown again."))
-                    .ConfigureAwait(false);
+                Console.WriteLine(secret);
+                Console.Error.WriteLine(FormattableString.Invariant(
+                    $"committed as entry {entry.Index}: {entry.Summary}. Store it now: it cannot be shown again."));
                 return ExitCodes.Ok;
             };
         });

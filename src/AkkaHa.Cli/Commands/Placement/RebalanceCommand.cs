@@ -39,7 +39,7 @@ internal static class RebalanceCommand
         var nodes = status.Resources.ToDictionary(guest => guest.Id.ToString(), guest => guest.Node?.Value);
         if (plan.Moves.FirstOrDefault(move => nodes.GetValueOrDefault(move.Id) != move.To) is { } left)
             throw new OperatorException($"Rebalancing stopped before {left.Id} reached {left.To}. See 'akkaha events'.");
-        await output.WriteLineAsync("All migrations finished.").ConfigureAwait(false);
+        output.WriteLine("All migrations finished.");
     }
 
     private static string? Progress(RebalanceReply reply) => reply is { IsRunning: true, Plan.Moves: [var move, ..] }
