@@ -56,7 +56,7 @@ public static class TakenThreadPool
     public static void Run(object work)
     {
         if (work is Task task)
-            ExecuteFromThreadPool(task, Thread.CurrentThread);
+            ExecuteDirectly(task, Thread.CurrentThread);
         else if (work.GetType().FullName != "System.Threading.TimerQueue")
             ((IThreadPoolWorkItem)work).Execute();
         else if (!HasLeftoverTimers)
@@ -70,6 +70,6 @@ public static class TakenThreadPool
         ?? throw new InvalidOperationException(
             $"The thread pool of this version of .NET has no queue '{name}': the simulation must learn of the new one.");
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
-    private static extern void ExecuteFromThreadPool(Task task, Thread thread);
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteDirectly")]
+    private static extern void ExecuteDirectly(Task task, Thread thread);
 }

@@ -68,6 +68,7 @@ internal static class DescriptionWriter
         {
             if (context.Document!.Components?.Schemas?.ContainsKey(nameof(Refusal)) != true)
                 context.Document.AddComponent(nameof(Refusal), await context.GetOrCreateSchemaAsync(typeof(Refusal), null, stop));
+            SayEvents(operation, context.Document);
             operation.Responses!["default"] = new OpenApiResponse
             {
                 Description = "The request was refused. The body gives the reason.",
@@ -80,6 +81,14 @@ internal static class DescriptionWriter
                 },
             };
         });
+    }
+
+    /// <summary>OpenAPI 3.0 has no schema for the items of a stream, so clients get it as that of the body.</summary>
+    private static void SayEvents(OpenApiOperation operation, OpenApiDocument document)
+    {
+        const string Stream = "text/event-stream";
+        if (operation.Responses?.GetValueOrDefault("200")?.Content is { } content && content.ContainsKey(Stream))
+            content[Stream] = new OpenApiMediaType { Schema = new OpenApiSchemaReference(nameof(Event), document) };
     }
 
     /// <summary>A nullable object, in the OpenAPI 3.0 form that client generators understand.</summary>
