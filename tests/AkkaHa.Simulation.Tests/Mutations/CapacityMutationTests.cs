@@ -3,7 +3,6 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -28,7 +27,7 @@ public sealed class CapacityMutationTests
 
 internal static class CapacityMistakes
 {
-    [HarmonyPatch(typeof(RoomFinder), nameof(RoomFinder.ExpendableIn))]
+    [Patch(typeof(RoomFinder), nameof(RoomFinder.ExpendableIn))]
     public static class EveryGuestYields
     {
         public static void Postfix(ClusterState state, ref ILookup<NodeName, ResourceRecord> __result) =>

@@ -4,14 +4,13 @@ using AkkaHa.Core.Node;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 internal static class DataMistakes
 {
     /// <summary>A series that exists counts, however far behind it is.</summary>
-    [HarmonyPatch(typeof(MarkLedger), "AgeOf")]
+    [Patch(typeof(MarkLedger), "AgeOf")]
     public static class IdIsEnough
     {
         public static void Postfix(ref MarkAge __result) =>
@@ -19,14 +18,14 @@ internal static class DataMistakes
     }
 
     /// <summary>A node forgets that it has seen a series advance elsewhere.</summary>
-    [HarmonyPatch(typeof(MarkLedger), nameof(MarkLedger.Heard))]
+    [Patch(typeof(MarkLedger), nameof(MarkLedger.Heard))]
     public static class VerdictForgotten
     {
         public static void Prefix(ref MarkSeries? advanced) => advanced = null;
     }
 
     /// <summary>A replica is used whenever the newest disk cannot be fetched.</summary>
-    [HarmonyPatch(typeof(ReplicaLag), nameof(ReplicaLag.TakeRefusal))]
+    [Patch(typeof(ReplicaLag), nameof(ReplicaLag.TakeRefusal))]
     public static class AnyReplicaWillDo
     {
         public static void Postfix(ref string? __result) => __result = null;

@@ -2,7 +2,6 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
 using AkkaHa.Devices.Fencing.SelfFence;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -10,77 +9,77 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class FreezeMistakes
 {
     /// <summary>Guests end with the lease.</summary>
-    [HarmonyPatch(typeof(FreezeKeeper), nameof(FreezeKeeper.KeepsGuests), MethodType.Getter)]
+    [Patch(typeof(FreezeKeeper), nameof(FreezeKeeper.KeepsGuests))]
     public static class KillsWithoutQuorum
     {
         public static void Postfix(ref bool __result) => __result = false;
     }
 
     /// <summary>A kill is not reported.</summary>
-    [HarmonyPatch(typeof(FreezeActor), "Record")]
+    [Patch(typeof(FreezeActor), "Record")]
     public static class KillsSilently
     {
         public static bool Prefix() => false;
     }
 
     /// <summary>A node with power gets no grace.</summary>
-    [HarmonyPatch(typeof(NodeGrace), nameof(NodeGrace.Protects))]
+    [Patch(typeof(NodeGrace), nameof(NodeGrace.Protects))]
     public static class FencesAtOnce
     {
         public static void Postfix(ref bool __result) => __result = false;
     }
 
     /// <summary>The heartbeat stops with the daemon.</summary>
-    [HarmonyPatch(typeof(DaemonStandIn), nameof(DaemonStandIn.Tick))]
+    [Patch(typeof(DaemonStandIn), nameof(DaemonStandIn.Tick))]
     public static class NoStandIn
     {
         public static bool Prefix() => false;
     }
 
     /// <summary>An area extends the lease although it holds a denial.</summary>
-    [HarmonyPatch(typeof(FreezeState), nameof(FreezeState.Read))]
+    [Patch(typeof(FreezeState), nameof(FreezeState.Read))]
     public static class DenialNotRead
     {
         public static void Postfix(FreezeState __instance, ref FreezeState __result) => __result = __instance;
     }
 
     /// <summary>Time is a proof although the denial is on no storage.</summary>
-    [HarmonyPatch(typeof(BoundProof), "StorageRemaining", MethodType.Getter)]
+    [Patch(typeof(BoundProof), "StorageRemaining")]
     public static class DenialNotWritten
     {
         public static void Postfix(ref TimeSpan? __result) => __result = TimeSpan.Zero;
     }
 
     /// <summary>One readable area of several extends the lease.</summary>
-    [HarmonyPatch(typeof(FreezeState), "Oldest")]
+    [Patch(typeof(FreezeState), "Oldest")]
     public static class AnyAreaExtends
     {
         public static void Postfix(List<TimeSpan?> reads, ref TimeSpan? __result) => __result = reads.Max();
     }
 
     /// <summary>The last heartbeat is the daemon's, although the feeder has gone on.</summary>
-    [HarmonyPatch(typeof(HeartbeatImage), "WriteIn")]
+    [Patch(typeof(HeartbeatImage), "WriteIn")]
     public static class FeederBlockIgnored
     {
         public static bool Prefix(int block) => (block - 1) % HeartbeatImage.BlocksPerSlot != HeartbeatImage.FeederCopy;
     }
 
     /// <summary>A read extends the lease although the write before it has failed.</summary>
-    [HarmonyPatch(typeof(AreaRead), nameof(AreaRead.WrittenAt), MethodType.Getter)]
+    [Patch(typeof(AreaRead), nameof(AreaRead.WrittenAt))]
     public static class ReadAloneExtends
     {
         public static void Postfix(AreaRead __instance, ref TimeSpan? __result) => __result = __instance.Started;
     }
 
     /// <summary>A node with a time proof freezes like one without.</summary>
-    [HarmonyPatch(typeof(FreezeState), nameof(FreezeState.IsUnconditional), MethodType.Getter)]
+    [Patch(typeof(FreezeState), nameof(FreezeState.IsUnconditional))]
     public static class FreezesWithoutStorage
     {
         public static void Postfix(FreezeState __instance, ref bool __result) => __result = __instance.IsPermitted;
     }
 
     /// <summary>A node acknowledges its denial while guests still run.</summary>
-    [HarmonyPatch(typeof(FrozenGuests), "IsEmptyAsync")]
+    [Patch(typeof(FrozenGuests), "IsEmptyAsync")]
     public static class EndedTooEarly
     {
         public static void Postfix(ref Task<bool> __result) => __result = Task.FromResult(true);

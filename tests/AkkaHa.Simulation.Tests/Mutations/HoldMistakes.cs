@@ -1,7 +1,7 @@
+using System.Runtime.CompilerServices;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Simulation.Devices;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -9,35 +9,38 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class HoldMistakes
 {
     /// <summary>The daemon kills guests that the feeder could hold.</summary>
-    [HarmonyPatch(typeof(FreezeKeeper), nameof(FreezeKeeper.SparesGuests), MethodType.Getter)]
+    [Patch(typeof(FreezeKeeper), nameof(FreezeKeeper.SparesGuests))]
     public static class KillsInsteadOfHolding
     {
         public static void Postfix(FreezeKeeper __instance, ref bool __result) => __result = __instance.KeepsGuests;
     }
 
     /// <summary>The watchdog is not fed during a hold.</summary>
-    [HarmonyPatch(typeof(HoldKeeper), nameof(HoldKeeper.Enforce))]
+    [Patch(typeof(HoldKeeper), nameof(HoldKeeper.Enforce))]
     public static class ResetsInAHold
     {
         public static void Postfix(ref bool __result) => __result = false;
     }
 
     /// <summary>The guests are thawed when the hold ends, before they are killed.</summary>
-    [HarmonyPatch(typeof(HoldKeeper), "EndWith")]
+    [Patch(typeof(HoldKeeper), "EndWith")]
     public static class ThawsBeforeTheKill
     {
-        public static void Postfix(HoldKeeper __instance) => Traverse.Create(__instance).Method("TryRelease").GetValue();
+        public static void Postfix(HoldKeeper __instance) => TryRelease(__instance);
+
+        [UnsafeAccessor(UnsafeAccessorKind.Method)]
+        private static extern bool TryRelease(HoldKeeper keeper);
     }
 
     /// <summary>The filter is lifted as soon as the guests have exited.</summary>
-    [HarmonyPatch(typeof(SimulatedHoldHost), nameof(SimulatedHoldHost.IsEmpty))]
+    [Patch(typeof(SimulatedHoldHost), nameof(SimulatedHoldHost.IsEmpty))]
     public static class LiftsTheFilterAfterTheKill
     {
         public static void Postfix(SimulatedHoldHost __instance, ref bool __result) => __result = !__instance.IsAnyAlive;
     }
 
     /// <summary>The guests are released without a lease.</summary>
-    [HarmonyPatch(typeof(HoldKeeper), nameof(HoldKeeper.Follow))]
+    [Patch(typeof(HoldKeeper), nameof(HoldKeeper.Follow))]
     public static class ReleasesWithoutAMajority
     {
         public static void Prefix(HoldKeeper __instance, ref bool hasDeadline)

@@ -4,7 +4,6 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -12,28 +11,28 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class HostMistakes
 {
     /// <summary>Nothing is killed when the lease expires.</summary>
-    [HarmonyPatch(typeof(LeaseGuard), "CheckExpiry")]
+    [Patch(typeof(LeaseGuard), "CheckExpiry")]
     public static class ExpiryIgnored
     {
         public static bool Prefix() => false;
     }
 
     /// <summary>A lease is used without telling the watchdog's feeder.</summary>
-    [HarmonyPatch(typeof(LeaseGuard), "ApplyLeaseAsync")]
+    [Patch(typeof(LeaseGuard), "ApplyLeaseAsync")]
     public static class FeederNotTold
     {
         public static void Prefix(ref IDeadlineFeeder? ____feeder) => ____feeder = null;
     }
 
     /// <summary>The lease is not recorded for the next daemon.</summary>
-    [HarmonyPatch(typeof(LeaseGuard), "Write")]
+    [Patch(typeof(LeaseGuard), "Write")]
     public static class LeaseNotRecorded
     {
         public static bool Prefix() => false;
     }
 
     /// <summary>The gate closes, and the guests count as dead without a kill.</summary>
-    [HarmonyPatch(typeof(GuestStopper), nameof(GuestStopper.KillAllAsync))]
+    [Patch(typeof(GuestStopper), nameof(GuestStopper.KillAllAsync))]
     public static class GateKillsNothing
     {
         public static bool Prefix(ref Task<GateClosed> __result)
@@ -44,7 +43,7 @@ internal static class HostMistakes
     }
 
     /// <summary>A search reports only the guest itself, and no other writer of its disks.</summary>
-    [HarmonyPatch(typeof(GuestScanner), "OtherWriterOf")]
+    [Patch(typeof(GuestScanner), "OtherWriterOf")]
     public static class OtherWriterOverlooked
     {
         public static void Postfix(ref RunningGuest? __result) => __result = null;

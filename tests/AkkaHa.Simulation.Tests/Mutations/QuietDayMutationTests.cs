@@ -10,7 +10,6 @@ using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -81,38 +80,38 @@ public sealed class QuietDayMutationTests
 
 internal static class QuietDayMistakes
 {
-    [HarmonyPatch(typeof(WithdrawnStops), nameof(WithdrawnStops.By))]
+    [Patch(typeof(WithdrawnStops), nameof(WithdrawnStops.By))]
     public static class StopsAreNotWithdrawn
     {
         public static void Postfix(ref IEnumerable<WithdrawStop> __result) => __result = [];
     }
 
-    [HarmonyPatch(typeof(StorageFailures), "IsOutageShared")]
+    [Patch(typeof(StorageFailures), "IsOutageShared")]
     public static class NoOutageIsShared
     {
         public static void Postfix(ref bool __result) => __result = false;
     }
 
-    [HarmonyPatch(typeof(ClockReadings), nameof(ClockReadings.Inherited))]
+    [Patch(typeof(ClockReadings), nameof(ClockReadings.Inherited))]
     public static class CrmUsesItsHostClock
     {
         public static void Postfix(ref ClusterClock __result) => __result = new();
     }
 
-    [HarmonyPatch(typeof(Submissions), nameof(Submissions.Refusal))]
+    [Patch(typeof(Submissions), nameof(Submissions.Refusal))]
     public static class GuestsMoveDuringShutdown
     {
         public static void Prefix(ref ClusterState projected) => projected = projected with { Shutdown = null };
     }
 
-    [HarmonyPatch(typeof(LocalShutdown), nameof(LocalShutdown.IsPowerOffDue))]
+    [Patch(typeof(LocalShutdown), nameof(LocalShutdown.IsPowerOffDue))]
     public static class HostsPowerOffUnasked
     {
         public static void Postfix(LocalShutdown __instance, ref bool __result) =>
             __result = __instance.FinishedStages == __instance.Plan.Stages.Count;
     }
 
-    [HarmonyPatch(typeof(AutoProtection), "Exemption")]
+    [Patch(typeof(AutoProtection), "Exemption")]
     public static class NoGuestOptsOut
     {
         public static void Postfix(ref string? __result) => __result = null;

@@ -1,7 +1,6 @@
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -9,28 +8,28 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class ReleaseMistakes
 {
     /// <summary>A reading of "off" stays valid.</summary>
-    [HarmonyPatch(typeof(StorageReleases), nameof(StorageReleases.Deadline))]
+    [Patch(typeof(StorageReleases), nameof(StorageReleases.Deadline))]
     public static class ReadingNeverExpires
     {
         public static void Postfix(ref TimeSpan? __result) => __result += TimeSpan.FromHours(1);
     }
 
     /// <summary>A proof in the log counts as a reading.</summary>
-    [HarmonyPatch(typeof(StorageReleases), nameof(StorageReleases.Deadline))]
+    [Patch(typeof(StorageReleases), nameof(StorageReleases.Deadline))]
     public static class PowerNotReadAgain
     {
         public static void Prefix(ref TimeSpan? readAt, TimeSpan now) => readAt ??= now;
     }
 
     /// <summary>A client that two nodes share is released.</summary>
-    [HarmonyPatch(typeof(NfsClients), "NodesOf")]
+    [Patch(typeof(NfsClients), "NodesOf")]
     public static class SharedOwnerReleased
     {
         public static void Postfix(ref IEnumerable<NodeName> __result) => __result = __result.Take(1);
     }
 
     /// <summary>A panic counts although it precedes the mark.</summary>
-    [HarmonyPatch(typeof(EventLogReader), "FirstAfterAsync")]
+    [Patch(typeof(EventLogReader), "FirstAfterAsync")]
     public static class OldPanicCounts
     {
         public static void Prefix(ref EventLogMark mark) => mark = mark with { RecordId = null };

@@ -3,7 +3,6 @@ using AkkaHa.Core.Model.Protection;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -62,13 +61,13 @@ public sealed class VerdictMutationTests
 
 internal static class VerdictMistakes
 {
-    [HarmonyPatch(typeof(FenceCover), nameof(FenceCover.Of))]
+    [Patch(typeof(FenceCover), nameof(FenceCover.Of))]
     public static class EveryHostCanBeFenced
     {
         public static void Postfix(ref Answer __result) => __result = new(Reasons.DeviceAndWatchdog, TimeSpan.Zero);
     }
 
-    [HarmonyPatch(typeof(Verdicts), "OfQuorum")]
+    [Patch(typeof(Verdicts), "OfQuorum")]
     public static class QuorumAlwaysSurvives
     {
         public static void Postfix(ref Answer __result) => __result = new(Reasons.SpareVote, TimeSpan.Zero);

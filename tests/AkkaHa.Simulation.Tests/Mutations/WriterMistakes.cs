@@ -1,6 +1,5 @@
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Starts;
-using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
@@ -8,21 +7,21 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class WriterMistakes
 {
     /// <summary>A guest that has another one's disk counts only while its host reports it.</summary>
-    [HarmonyPatch(typeof(StartCheck), "MayRunBorrower")]
+    [Patch(typeof(StartCheck), "MayRunBorrower")]
     public static class BorrowerForgotten
     {
         public static void Postfix(ref bool __result) => __result = false;
     }
 
     /// <summary>The guard trusts the list of an earlier boot.</summary>
-    [HarmonyPatch(typeof(ReturningHosts), nameof(ReturningHosts.MustAwaitList))]
+    [Patch(typeof(ReturningHosts), nameof(ReturningHosts.MustAwaitList))]
     public static class OldListTrusted
     {
         public static void Prefix(ref bool isListCurrent) => isListCurrent = true;
     }
 
     /// <summary>A guest that the guard does not check counts as unmanaged.</summary>
-    [HarmonyPatch(typeof(ReturningHosts), nameof(ReturningHosts.IsManaged))]
+    [Patch(typeof(ReturningHosts), nameof(ReturningHosts.IsManaged))]
     public static class UnlistedGuestStarted
     {
         public static void Prefix(ref GuardReply reply) => reply = reply with { Unlisted = [] };

@@ -13,7 +13,7 @@ public sealed class SimulatedFactAttribute : FactAttribute;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedTheoryAttribute : TheoryAttribute;
 
-/// <summary>The tests of this class patch the code that they run, so they share no process with others.</summary>
+/// <summary>The tests of this class make mistakes, so they run in a patched copy of the simulation.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class ChangesCodeAttribute : Attribute;
 

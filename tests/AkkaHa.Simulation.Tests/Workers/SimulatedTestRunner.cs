@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
 using System.Text.Json;
+using AkkaHa.Simulation.Tests.Mutations;
 using AkkaHa.Simulation.Workers;
 using Xunit.Abstractions;
 using Xunit.Sdk;
@@ -26,12 +27,17 @@ internal sealed class SimulatedTestCaseRunner(
     {
         private static readonly ConcurrentBag<WorkerProcess> _idle = [];
         private static readonly ConcurrentBag<WorkerProcess> _changed = [];
+        private static readonly Lazy<string> _patched = new(() => PatchedProgram.Create(Program("Simulation")));
 
         protected override Task<Tuple<decimal, string>> InvokeTestAsync(ExceptionAggregator aggregator)
         {
             var began = Stopwatch.GetTimestamp();
-            var processes = TestClass.IsDefined(typeof(ChangesCodeAttribute)) ? _changed : _idle;
-            var worker = processes.TryTake(out var idle) ? idle : new WorkerProcess(["dotnet", Program("Simulation")], Worker.Tests, typeof(SimulatedTests).Assembly.Location);
+            var (processes, program) = TestClass.IsDefined(typeof(ChangesCodeAttribute))
+                ? (_changed, _patched.Value)
+                : (_idle, Program("Simulation"));
+            var worker = processes.TryTake(out var idle)
+                ? idle
+                : new WorkerProcess(["dotnet", program], Worker.Tests, typeof(SimulatedTests).Assembly.Location);
             var arguments = (TestMethodArguments ?? []).Select(a => JsonSerializer.SerializeToElement(a)).ToArray();
             var outcome = worker.Do<SimulatedTest, SimulatedOutcome>(new SimulatedTest(TestClass.FullName!, TestMethod.Name, arguments));
             processes.Add(worker);

@@ -1,10 +1,10 @@
+using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
-using HarmonyLib;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
@@ -24,7 +24,7 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
     {
         var (world, alone) = WithLonelyNode();
         var guard = alone.Daemon!.Guard;
-        _ = Traverse.Create(guard).Field<IDeadlineFeeder>("_feeder").Value.AllowAsync(TimeSpan.FromHours(2));
+        _ = FeederOf(guard).AllowAsync(TimeSpan.FromHours(2));
         _ = guard.HoldAsync(alone.BootTime + TimeSpan.FromHours(1));
 
         using (ViolationWatch.Expect())
@@ -68,4 +68,7 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
 
         return (world, alone);
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_feeder")]
+    private static extern ref readonly IDeadlineFeeder FeederOf(LeaseGuard guard);
 }
