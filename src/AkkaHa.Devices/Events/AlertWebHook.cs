@@ -36,7 +36,7 @@ internal sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, Time
         }
         catch (HttpRequestException e)
         {
-            return $"{address.Host} cannot be reached: {e.Message}";
+            return $"{address.Host} cannot be reached: {e.GetBaseException().Message}";
         }
     }
 

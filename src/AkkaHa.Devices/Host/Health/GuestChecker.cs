@@ -162,12 +162,12 @@ internal sealed class GuestChecker(
             return new CheckOutcome(
                 CheckVerdict.Postponed, $"this node has no network path to {check.Target}: {e.Message}");
         }
-        catch (HttpRequestException e) when (e.InnerException is AuthenticationException refusal)
+        catch (HttpRequestException e) when (e.InnerException is AuthenticationException)
         {
             // A guest that answered the handshake is not hung, and a reset does not fix a certificate.
             return new CheckOutcome(
                 CheckVerdict.Impossible,
-                $"{check.Target} responds, but the TLS handshake failed: {refusal.Message.TrimEnd('.')}. "
+                $"{check.Target} responds, but the TLS handshake failed: {e.GetBaseException().Message.TrimEnd('.')}. "
                 + "Make the nodes trust its certificate, or use a tcp: or command: check");
         }
         catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsCauseOf(e))

@@ -133,7 +133,7 @@ internal sealed class MutualTls
         {
             throw new IOException(
                 "The peer did not present a certificate. Is akkaha.tls set there? "
-                + $"({(e.InnerException ?? e).Message})",
+                + $"({e.GetBaseException().Message})",
                 e);
         }
     }
