@@ -79,7 +79,7 @@ internal static class MoveCommands
 
         Console.Error.WriteLine($"{move.Id} did not move to {move.Target}: it is {found?.Actual ?? "gone"}"
             + $"{(found?.Node is { } at ? $" on {at}" : "")}. {found?.Reason}");
-        if (found is { Actual: "started", Reason: "" })
+        if (found is { Actual: "started" })
         {
             Console.Error.WriteLine(
                 $"Run 'akkaha events' for the reason. If its group prefers {found.Node}, "
