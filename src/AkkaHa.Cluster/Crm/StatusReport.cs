@@ -214,9 +214,16 @@ internal sealed class StatusReport(
             crm == name)
         {
             Facts = facts | WatchdogOf(record) | NodeFacts.Known,
-            UnmanagedGuests = record is { IsOnline: true } ? observed?.ReportOf(record)?.Foreign.Guests ?? 0 : 0,
+            UnmanagedGuests = record is { IsOnline: true } && observed?.ReportOf(record) is { } report
+                ? CountUnmanaged(report.Foreign, state)
+                : 0,
         };
     }
+
+    /// <summary>A node reports a guest that was just added as unmanaged until its next scan.</summary>
+    internal static int CountUnmanaged(ForeignLoad reported, ClusterState state) =>
+        reported.Guests - reported.Sized.Select(guest => guest.Uuid)
+            .Intersect(state.Resources.Values.Where(r => !r.Removed).Select(r => r.Definition.Uuid)).Count();
 
     private static NodeFacts WatchdogOf(NodeRecord? record) => record?.Terms switch
     {

@@ -10,6 +10,17 @@ namespace AkkaHa.Cluster.Tests.Crm;
 public sealed class StatusReportTests
 {
     [Fact]
+    public void A_guest_that_was_just_added_does_not_count_as_unmanaged()
+    {
+        var added = new ResourceDefinition(ResourceId.Vm(100), Guid.NewGuid(), "", 512, 1, []);
+        var state = ClusterState.Empty.With(new ResourceRecord(added, RequestedState.Started, ActualState.Started));
+        var reported = ForeignLoad.Of([new(added.Uuid, 512, 1), new(Guid.NewGuid(), 512, 1)], others: 1);
+
+        Assert.Equal(3, StatusReport.CountUnmanaged(reported, ClusterState.Empty));
+        Assert.Equal(2, StatusReport.CountUnmanaged(reported, state));
+    }
+
+    [Fact]
     public void A_newly_added_guest_is_shown_as_waiting_and_not_as_failed()
     {
         Boot[] boots = [new(new("pve1"), new("a")), new(new("pve2"), new("b"))];
