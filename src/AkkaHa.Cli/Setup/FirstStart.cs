@@ -1,10 +1,12 @@
 using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Inventory.Pacemaker;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Node;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Drills;
 using AkkaHa.Node.Settings;
@@ -23,6 +25,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     public const string Service = "systemctl enable --now akkaha";
 
     private static readonly TimeSpan _formTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _heartbeatTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(2);
 
     public static bool HasSystemd => Directory.Exists("/run/systemd/system");
@@ -42,7 +45,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var incumbent = Platform(settings) is { HasOwnHaGuests: true } platform ? platform.Title : null;
         // Before that, most of its findings would only say that nodes are missing.
         if (isComplete)
-            await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
+            await RunDoctor(settings, stop).ConfigureAwait(false);
         else if (incumbent is null)
             await ShowUnmetRequirements(settings).ConfigureAwait(false);
         if (incumbent is not null)
@@ -136,6 +139,16 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var hasWatchdogs = FailureOutlook.HasProvingWatchdog(settings);
         return settings.Nodes.Values.LastOrDefault(node =>
             !node.IsArbiter && node.Name != settings.Node && (hasWatchdogs || settings.FenceLevels.ContainsKey(node.Name)))?.Name;
+    }
+
+    // A storage heartbeat begins a few seconds after the cluster. Until then, doctor would advise other timeouts.
+    private async Task RunDoctor(NodeSettings settings, CancellationToken stop)
+    {
+        var (saved, began) = (new FreezeFile(settings.Hypervisor.RunDirectory), time.GetTimestamp());
+        var isDue = !settings.Self.IsArbiter && FreezeSetup.HasHeartbeat(settings);
+        while (isDue && saved.Load()?.State.IsPermitted != true && time.GetElapsedTime(began) < _heartbeatTimeout)
+            await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false);
+        await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
     }
 
     /// <summary>
