@@ -17,7 +17,8 @@ namespace AkkaHa.Cluster.Crm;
 internal sealed class CommandIntake(
     CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, FollowEffects? platform, Action onProposed)
 {
-    public sealed record DisksIdentified(Submit Submit, IActorRef Asker, DiskInspection Inspection);
+    public sealed record DisksIdentified(
+        Submit Submit, IActorRef Asker, IReadOnlyCollection<DiskUse> Disks, DiskSights Found);
 
     private readonly LocalNode _node = crm.Node;
     private readonly Dictionary<Submit, IReadOnlyCollection<DiskUse>> _inspecting =
@@ -29,11 +30,10 @@ internal sealed class CommandIntake(
     public void OnDisksIdentified(DisksIdentified m)
     {
         _inspecting.Remove(m.Submit);
-        // Another command may have added a disk meanwhile, which may be an alias of this command's disk.
-        if (log.HasAuthority && m.Inspection.Lacks(Submissions.DisksToInspect(log.Projected, m.Submit.Command)).Any())
-            IdentifyDisks(m.Submit, m.Asker, m.Inspection);
+        if (log.HasAuthority && Submissions.MissesDisks(log.Projected, m.Submit.Command, m.Disks))
+            IdentifyDisks(m.Submit, m.Asker);
         else
-            Propose(m.Submit, m.Inspection.Found, m.Asker);
+            Propose(m.Submit, m.Found, m.Asker);
     }
 
     public void OnGuardReport(GuardReport report, IActorRef asker) => asker.Tell(log.Answer(committed =>
@@ -82,7 +82,7 @@ internal sealed class CommandIntake(
     }
 
     // One disk can have many names, so they are resolved before a guest gets it.
-    private void IdentifyDisks(Submit submit, IActorRef asker, DiskInspection? earlier = null)
+    private void IdentifyDisks(Submit submit, IActorRef asker)
     {
         if (!log.HasAuthority
             || storages.Disks is not { } local
@@ -92,12 +92,12 @@ internal sealed class CommandIntake(
             return;
         }
 
-        var host = Submissions.DiskInspector(log.Projected, submit.Command, observer.Current(), _node.Self);
-        var inspection = earlier?.Host == host ? earlier : new DiskInspection(host);
         // Also inspect the disks of concurrent commands. Otherwise each one that is proposed would make all the others
-        // continue their inspection.
-        List<DiskUse> disks = [.. inspection.Lacks(needed.Concat(_inspecting.Values.SelectMany(own => own)))];
-        _inspecting[submit] = Submissions.OwnDisks(submit.Command, needed);
+        // repeat their inspection.
+        var others = _inspecting.Values.SelectMany(uses => uses);
+        List<DiskUse> disks = [.. needed, .. others.ExceptBy(needed.Select(Place), Place)];
+        _inspecting[submit] = needed;
+        var host = Submissions.DiskInspector(log.Projected, submit.Command, observer.Current(), _node.Self);
         var scan = host == _node.Self
             ? local.LookAsync(disks)
             : crm.Actor.ActorSelection(_node.PathOn(host, ActorNames.Lrm)).Ask<DiskSights>(
@@ -105,7 +105,8 @@ internal sealed class CommandIntake(
                 storages.Probing.Deadline + TimeSpan.FromSeconds(1));
         scan.PipeTo(crm.Self, asker, Identified, _ => Identified(DiskSights.None));
 
-        DisksIdentified Identified(DiskSights found) => new(submit, asker, inspection.With(disks, found));
+        DisksIdentified Identified(DiskSights found) => new(submit, asker, disks, found);
+        static string? Place(DiskUse use) => use.Identity.Place;
     }
 
     private void Propose(Submit submit, DiskSights disks, IActorRef asker, bool isWritten = false)

@@ -42,20 +42,18 @@ internal static class Submissions
         _ => [],
     };
 
-    /// <summary>The disks that the command would add to every later inspection.</summary>
-    public static IReadOnlyCollection<DiskUse> OwnDisks(LogCommand command, IEnumerable<DiskUse> toInspect) =>
-        DefinitionIn(command) is { } definition
-            ? [.. toInspect.Intersect<DiskUse>(DiskUse.Of(definition), ReferenceEqualityComparer.Instance)]
-            : [];
+    /// <summary>
+    /// Whether another command has added a disk since the inspection began. It may be an alias of this command's disk.
+    /// </summary>
+    public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> inspected) =>
+        DisksToInspect(projected, command).Select(use => use.Identity.Place)
+            .Except(inspected.Select(use => use.Identity.Place)).Any();
 
     /// <summary>The node that inspects those disks.</summary>
     public static NodeName DiskInspector(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
-        DefinitionIn(command) is { } definition
+        ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition
             ? DiskRefusals.Inspector(projected, definition, seen, self)
             : self;
-
-    private static ResourceDefinition? DefinitionIn(LogCommand command) =>
-        (command as AddResource)?.Definition ?? (command as SetResource)?.Definition;
 
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
