@@ -64,8 +64,9 @@ internal static class FenceCommand
                     await JsonOption.Write(StatusAnswers.Of(report)).ConfigureAwait(false);
                 foreach (var r in parsed.GetValue(json) ? [] : report.Results)
                 {
+                    var (verdict, proof) = (r.Works ? "ok  " : "FAIL", r.ProvesOff ? "" : ", no proof");
                     Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                        $"{r.Node,-8} level {r.Level} {(r.Works ? "ok  " : "FAIL")} {r.Device} ({r.Kind}{(r.ProvesOff ? "" : ", no proof")}): {r.Detail}"));
+                        $"{r.Node,-8} level {r.Level} {verdict} {r.Device} ({r.Kind}{proof}): {r.Detail}"));
                 }
 
                 return report.Results.All(r => r.Works) ? ExitCodes.Ok : ExitCodes.Failed;
