@@ -17,24 +17,11 @@ namespace AkkaHa.Cluster.Crm;
 internal sealed class CommandIntake(
     CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, FollowEffects? platform, Action onProposed)
 {
-    public sealed record DisksIdentified(
-        Submit Submit, IActorRef Asker, IReadOnlyCollection<DiskUse> Disks, DiskSights Found);
-
-    private readonly LocalNode _node = crm.Node;
-    private readonly Dictionary<Submit, IReadOnlyCollection<DiskUse>> _inspecting =
-        new(ReferenceEqualityComparer.Instance);
+    public DiskInspections Inspections => field ??= new(
+        crm, log, observer, storages, (submit, disks, asker) => Propose(submit, disks, asker));
 
     public void OnSubmit(Submit submit, IActorRef asker) =>
-        IdentifyDisks(submit with { Command = DiskPaths.Complete(submit.Command, storages.Definitions) }, asker);
-
-    public void OnDisksIdentified(DisksIdentified m)
-    {
-        _inspecting.Remove(m.Submit);
-        if (log.HasAuthority && Submissions.MissesDisks(log.Projected, m.Submit.Command, m.Disks))
-            IdentifyDisks(m.Submit, m.Asker);
-        else
-            Propose(m.Submit, m.Found, m.Asker);
-    }
+        Inspections.Take(submit with { Command = DiskPaths.Complete(submit.Command, storages.Definitions) }, asker);
 
     public void OnGuardReport(GuardReport report, IActorRef asker) => asker.Tell(log.Answer(committed =>
     {
@@ -79,34 +66,6 @@ internal sealed class CommandIntake(
         else
             asker.Tell(new CommandAccepted(log.Committed.AppliedIndex));
         onProposed();
-    }
-
-    // One disk can have many names, so they are resolved before a guest gets it.
-    private void IdentifyDisks(Submit submit, IActorRef asker)
-    {
-        if (!log.HasAuthority
-            || storages.Disks is not { } local
-            || Submissions.DisksToInspect(log.Projected, submit.Command) is not { Count: > 0 } needed)
-        {
-            Propose(submit, DiskSights.None, asker);
-            return;
-        }
-
-        // Also inspect the disks of concurrent commands. Otherwise each one that is proposed would make all the others
-        // repeat their inspection.
-        var others = _inspecting.Values.SelectMany(uses => uses);
-        List<DiskUse> disks = [.. needed, .. others.ExceptBy(needed.Select(Place), Place)];
-        _inspecting[submit] = needed;
-        var host = Submissions.DiskInspector(log.Projected, submit.Command, observer.Current(), _node.Self);
-        var scan = host == _node.Self
-            ? local.LookAsync(disks)
-            : crm.Actor.ActorSelection(_node.PathOn(host, ActorNames.Lrm)).Ask<DiskSights>(
-                new DiskIdentityRequest([.. disks.Select(use => use.Disk).Distinct()]),
-                storages.Probing.Deadline + TimeSpan.FromSeconds(1));
-        scan.PipeTo(crm.Self, asker, Identified, _ => Identified(DiskSights.None));
-
-        DisksIdentified Identified(DiskSights found) => new(submit, asker, disks, found);
-        static string? Place(DiskUse use) => use.Identity.Place;
     }
 
     private void Propose(Submit submit, DiskSights disks, IActorRef asker, bool isWritten = false)

@@ -65,6 +65,7 @@ internal sealed class CrmActor : TimedActor
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
     private TimeSpan? _tickAt;
+    private bool _isPassQueued;
 
     public CrmActor(
         LocalNode node, Func<ManagerSettings> settings, LogSettings log, ILeaseGuard guard, FenceDevices fencing,
@@ -107,7 +108,7 @@ internal sealed class CrmActor : TimedActor
 
         Receive<TickDue>(_ => OnTick());
         Receive<CampaignDue>(_ => _log.AskReplica());
-        Receive<AdvanceDue>(_ => Advance());
+        Receive<AdvanceDue>(_ => OnAdvanceDue());
         Receive<ReplicaStatus>(m => _log.OnReplicaStatus(m, _view.Reachable));
         Receive<ReplicaReply>(OnReply);
         Receive<StateCompared>(OnCompared);
@@ -182,7 +183,7 @@ internal sealed class CrmActor : TimedActor
         Receive<Submit>(m => m.Command is StopDaemon, m => intake.OnStop((StopDaemon)m.Command, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
-        Receive<CommandIntake.DisksIdentified>(intake.OnDisksIdentified);
+        Receive<DiskInspections.Ended>(intake.Inspections.OnEnded);
         Receive<GuardReport>(m => intake.OnGuardReport(m, Sender));
         Receive<PermitRequest>(m => intake.OnPermitRequest(m, Sender));
         Receive<InitCluster>(_ => _voters.OnInit(Sender));
@@ -322,8 +323,27 @@ internal sealed class CrmActor : TimedActor
         ScheduleTick();
     }
 
-    /// <summary>Proposes what is due, then carries out what is committed.</summary>
     private void Advance()
+    {
+        if (!_recheck.IsSlow)
+        {
+            RunPass();
+        }
+        else if (!_isPassQueued)
+        {
+            _isPassQueued = true;
+            Self.Tell(new AdvanceDue());
+        }
+    }
+
+    private void OnAdvanceDue()
+    {
+        _isPassQueued = false;
+        RunPass();
+    }
+
+    /// <summary>Proposes what is due, then carries out what is committed.</summary>
+    private void RunPass()
     {
         if (!_log.IsLeading || Observed.IsOutdated(_settings(), Now))
             return;

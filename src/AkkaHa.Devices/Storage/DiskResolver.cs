@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Host;
@@ -44,7 +45,9 @@ internal sealed class DiskResolver
         }
         else
         {
-            Add(new DiskIdentity(FormattableString.Invariant($"file {file.FileSystem}/{file.Inode}"), []), isBelow, found);
+            var (major, minor) = file.FileSystem;
+            var key = string.Create(CultureInfo.InvariantCulture, $"file {major}:{minor}/{file.Inode}");
+            Add(new DiskIdentity(key, []), isBelow, found);
             foreach (var below in Below(file.FileSystem, depth + 1))
                 Add(below, isBelow: true, found);
         }

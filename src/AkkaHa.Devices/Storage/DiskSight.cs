@@ -14,7 +14,9 @@ namespace AkkaHa.Devices.Storage;
 internal interface IDiskSight
 {
     /// <summary>Identifies files and devices. Those that are missing or do not respond in time are omitted.</summary>
-    Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks);
+    /// <param name="disks">The disks.</param>
+    /// <param name="added">Those that are checked for <see cref="DiskSights.Bindings"/>; null for all.</param>
+    Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks, IReadOnlyCollection<DiskUse>? added = null);
 }
 
 /// <summary>
@@ -26,7 +28,7 @@ internal interface IDiskSight
 /// <param name="time">The clock.</param>
 internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
-    // Concurrent commands count against this limit too, and a refused scan compares their disks by name alone.
+    // A scan past this limit of hung ones is refused, and its disks are compared by name alone.
     private const int MaxScans = 64;
 
     private readonly DeviceThread _thread = new("disks", MaxScans);
@@ -35,29 +37,33 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
     internal (IEnumerable<StorageDefinition> Storages, SharedGroups Groups)? Shared { get; init; }
 
     /// <inheritdoc />
-    public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)
+    public async Task<DiskSights> LookAsync(
+        IReadOnlyCollection<DiskUse> disks, IReadOnlyCollection<DiskUse>? added = null)
     {
+        added ??= disks;
+        var addedPaths = added.Select(use => use.Identity.Path).ToHashSet(StringComparer.Ordinal);
         var seen = new ConcurrentDictionary<string, ImmutableArray<DiskIdentity>>(StringComparer.Ordinal);
         var servers = Task.WhenAll(disks.Select(use => use.Identity)
             .Where(disk => disk is { Path: null, Servers.IsEmpty: false }).DistinctBy(disk => disk.Place)
             .Select(async disk => seen[disk.Place!] = await AtAddressesAsync(disk).ConfigureAwait(false)));
         var bound = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        var bindings = await BindingsAsync([.. disks.Select(use => use.Disk)]).ConfigureAwait(false);
+        var bindings = await BindingsAsync([.. added.Select(use => use.Disk)]).ConfigureAwait(false);
         try
         {
             await _thread.RunAsync(
                 () =>
                 {
-                    var (types, resolver) = (Mounts.Types(), new DiskResolver());
+                    var (shares, resolver) = (SharesWithOwnNumbers(), new DiskResolver());
                     foreach (var use in disks)
                     {
-                        if (use.Identity.Path is { } file && bindings?.Of(use.Disk with { Path = file }) is { } reason)
+                        if (use.Identity.Path is { } file && addedPaths.Contains(file)
+                            && bindings?.Of(use.Disk with { Path = file }) is { } reason)
                             bound.TryAdd(file, reason);
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
                             seen[path] =
                             [
                                 .. resolver.Identify(path, use.Disk.Format != DiskFormat.Raw),
-                                .. OnAnyMount(path, types),
+                                .. OnAnyMount(path, shares),
                             ];
                         else if (use.Identity.Socket is var (socket, export))
                             seen[use.Identity.Place!] = [DiskNames.NbdSocket(DiskPath.WithoutLinks(socket), export)];
@@ -73,7 +79,7 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
         }
 
         await servers.ConfigureAwait(false);
-        return new DiskSights(seen.ToImmutableDictionary(StringComparer.Ordinal))
+        return new DiskSights(seen.ToArray().ToDictionary(StringComparer.Ordinal))
         {
             Bindings = bound.ToImmutableDictionary(StringComparer.Ordinal),
         };
@@ -106,13 +112,20 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
     /// inode number. A clone of the share keeps the inode number and name too, so a match only rejects a definition and
     /// never kills a process.
     /// </summary>
-    private static IEnumerable<DiskIdentity> OnAnyMount(string path, ILookup<string, string> types) =>
-        FileNumbers.Of(path) is { Device: null } file
-        && types[file.FileSystem.ToString()].Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
+    private static IEnumerable<DiskIdentity> OnAnyMount(string path, HashSet<string> shares) =>
+        shares.Count > 0 && FileNumbers.Of(path) is { Device: null } file && shares.Contains(file.FileSystem.ToString())
             ? [
                 new DiskIdentity(
                     FormattableString.Invariant($"shared file {file.Inode} {Path.GetFileName(LibC.RealPath(path) ?? path)}"),
                     []),
             ]
             : [];
+
+    /// <summary>The device numbers of the shares that have another one for each mount.</summary>
+    private static HashSet<string> SharesWithOwnNumbers() =>
+    [
+        .. from mount in Mounts.Types()
+           where mount.Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
+           select mount.Key,
+    ];
 }

@@ -43,7 +43,8 @@ internal static partial class SharedDisks
 /// <summary>Resolves the paths of shared disks to their identities, as a machine would.</summary>
 internal sealed class SimulatedDiskSight(Machine machine, Coroutines process) : IDiskSight
 {
-    public Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks) => process.Run(async () =>
+    public Task<DiskSights> LookAsync(
+        IReadOnlyCollection<DiskUse> disks, IReadOnlyCollection<DiskUse>? added = null) => process.Run(async () =>
     {
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
         return new DiskSights(disks.Select(use => use.Identity.Path).OfType<string>().Distinct()

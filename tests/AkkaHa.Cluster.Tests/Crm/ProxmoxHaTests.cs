@@ -1,21 +1,15 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Akka.Actor;
-using Akka.Configuration;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Proxmox.Ha;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests;
-using AkkaHa.Node;
-using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
-using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cluster.Tests.Crm;
 
@@ -39,27 +33,8 @@ public sealed class ProxmoxHaTests : IAsyncLifetime
         _pmxcfs = ChildProcess.Start(
             new("python3", [Path.Combine(AppContext.BaseDirectory, "Assets", "proxmox.py"), _directory]));
         await Until(() => File.Exists($"{_directory}/b/etc/pve/.vmlist"));
-        await File.WriteAllTextAsync($"{_directory}/node.conf", FormattableString.Invariant($$"""
-            akkaha { node = a, data-directory = "{{_directory}}", nodes.a.address = "127.0.0.1:{{Ports.Free()}}" }
-            """));
-        var settings = SettingsReader.ReadFile($"{_directory}/node.conf");
-        var boot = new Boot(settings.Node, new("boot-1"));
-        var levels = ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>>.Empty;
-        var machine = new NodeHost(
-            boot, () => Environment.TickCount64 * 1_000_000, "machine", _guests, new FakeLeaseGuard { Boot = boot },
-            "fake", levels, Guid.NewGuid, () => 1);
-        var context = NodeContexts.Of(settings, machine) with
-        {
-            PlatformHa = new ProxmoxHaManager(new(Host, Real.Tools, TimeProvider.System)),
-        };
-        var config = ConfigurationFactory.ParseString("""
-            akka { loggers = [], loglevel = OFF, stdout-loglevel = OFF }
-            akka.persistence.journal.plugin = "akka.persistence.journal.inmem"
-            akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
-            """).WithFallback(AkkaConfiguration.Of(settings));
-        var setup = BootstrapSetup.Create().WithConfig(config).And(new NodeSetup(context));
-        _system = ActorSystem.Create(AkkaConfiguration.SystemName, setup);
-        NodeActors.Start(_system, context);
+        var manager = new ProxmoxHaManager(new(Host, Real.Tools, TimeProvider.System));
+        _system = SingleNode.Start(_directory, _guests, context => context with { PlatformHa = manager });
         new HaLocks(Host).PinManager();
         await Until(() => Published("node_status", "a") == "online");
     }

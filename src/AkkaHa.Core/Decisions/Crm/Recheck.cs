@@ -51,6 +51,12 @@ internal sealed class Recheck(TimeSpan pause)
     /// <summary>The pass that <see cref="IsDue"/> asked for has ended.</summary>
     public void EndPass(TimeSpan now) => _endedAt = now;
 
+    /// <summary>
+    /// Whether the last pass took so long that the next should first let all queued messages in. With a pass after
+    /// each of them, the queue of a large cluster would grow until its commands time out.
+    /// </summary>
+    public bool IsSlow => _endedAt - _decidedAt > BurstDelay;
+
     /// <summary>How long the next pass must wait to cover a whole burst; zero if it may begin now.</summary>
     public TimeSpan Wait(TimeSpan now) => _endedAt is { } at && now - at < BurstDelay ? at + BurstDelay - now : TimeSpan.Zero;
 }

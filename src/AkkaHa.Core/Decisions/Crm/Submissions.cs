@@ -34,26 +34,12 @@ internal static class Submissions
         or RevokeCertificate or CreateToken or RevokeToken
         or BeginRehearsal or ScheduleRehearsal or UnscheduleRehearsal;
 
-    /// <summary>The disks that a node must inspect before the command can be validated; usually none.</summary>
-    public static IReadOnlyCollection<DiskUse> DisksToInspect(ClusterState projected, LogCommand command) => command switch
-    {
-        AddResource c => DiskRefusals.ToInspect(projected, c.Definition),
-        SetResource c => DiskRefusals.ToInspect(projected, c.Definition),
-        _ => [],
-    };
-
-    /// <summary>
-    /// Whether another command has added a disk since the inspection began. It may be an alias of this command's disk.
-    /// </summary>
-    public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> inspected) =>
-        DisksToInspect(projected, command).Select(use => use.Identity.Place)
-            .Except(inspected.Select(use => use.Identity.Place)).Any();
-
-    /// <summary>The node that inspects those disks.</summary>
-    public static NodeName DiskInspector(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
+    /// <summary>The definition whose disks a node must inspect before the command can be validated, if any.</summary>
+    public static ResourceDefinition? ToInspect(ClusterState projected, LogCommand command) =>
         ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition
-            ? DiskRefusals.Inspector(projected, definition, seen, self)
-            : self;
+        && !DiskRefusals.IsKnown(projected, definition) && DiskRefusals.ToInspect(projected, definition).Any()
+            ? definition
+            : null;
 
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch

@@ -13,26 +13,34 @@ namespace AkkaHa.Core.Decisions.Storages;
 internal static class DiskRefusals
 {
     /// <summary>
-    /// The disks that a node must inspect before the definition can be validated; none if the names suffice.
+    /// The disks that a node must inspect before the definitions can be validated, their own first; none if the names
+    /// suffice.
     /// </summary>
-    public static IReadOnlyCollection<DiskUse> ToInspect(ClusterState state, ResourceDefinition definition)
+    public static IEnumerable<DiskUse> ToInspect(
+        ClusterState state, params IReadOnlyList<ResourceDefinition> definitions)
     {
-        if (IsKnown(state, definition))
-            return [];
-        var held = state.Resources.Values.SelectMany(r => r.StartedAs is { } started
+        var own = definitions.SelectMany(DiskUse.Of);
+        var all = own.Concat(state.Resources.Values.SelectMany(r => r.StartedAs is { } started
             ? DiskUse.Of(r.Definition).Concat(DiskUse.Of(started))
-            : DiskUse.Of(r.Definition));
-        List<DiskUse> all = [.. DiskUse.Of(definition), .. held];
-        // Server names are resolved only if nothing else distinguishes one of this guest's disks from another disk.
-        var remote = all.Where(use => use.Identity is { Path: null, Servers.IsEmpty: false }).ToLookup(use => use.Identity.Key);
-        var alike = DiskUse.Of(definition).Select(use => remote[use.Identity.Key])
+            : DiskUse.Of(r.Definition)));
+        // Server names are resolved only if nothing else distinguishes one of these guests' disks from another disk.
+        var ownKeys = own.Where(IsRemote).Select(use => use.Identity.Key).ToHashSet(StringComparer.Ordinal);
+        var alike = all.Where(use => IsRemote(use) && ownKeys.Contains(use.Identity.Key))
+            .GroupBy(use => use.Identity.Key, StringComparer.Ordinal)
             .Where(uses => uses.DistinctBy(use => use.Identity.Place).Count() > 1);
-        return
-        [
-            .. all.Where(use => use.Identity is { Path: not null } or { Socket: not null }),
-            .. alike.SelectMany(uses => uses),
-        ];
+        return all.Where(use => use.Identity is { Path: not null } or { Socket: not null })
+            .Concat(alike.SelectMany(uses => uses));
+
+        static bool IsRemote(DiskUse use) => use.Identity is { Path: null, Servers.IsEmpty: false };
     }
+
+    /// <summary>
+    /// Whether a guest has got a disk that an inspection did not cover. It may be an alias of one of the new disks.
+    /// </summary>
+    public static bool MissesDisks(
+        ClusterState state, IReadOnlyList<ResourceDefinition> definitions, IEnumerable<DiskUse> inspected) =>
+        ToInspect(state, definitions).Select(use => use.Identity.Place)
+            .Except(inspected.Select(use => use.Identity.Place)).Any();
 
     /// <summary>
     /// The node that reaches most of the definition's storages, and so can resolve its disk names. The CRM's node wins

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Real">
 /// The identities for each <see cref="DiskIdentity.Place"/>. A place that is missing or unresponsive has no entry.
 /// </param>
-internal sealed record DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>> Real)
+internal sealed record DiskSights(IReadOnlyDictionary<string, ImmutableArray<DiskIdentity>> Real)
 {
     /// <summary>Nothing is resolved, so disks are compared by name alone.</summary>
     public static DiskSights None { get; } = new(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty);

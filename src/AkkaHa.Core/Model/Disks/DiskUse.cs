@@ -44,8 +44,11 @@ internal sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
         {
             yield return use;
             // A node reports all names of a disk, including the one that it was asked about.
-            foreach (var real in seen.Behind(use).Where(real => real.Key != use.Identity.Key))
-                yield return use with { Identity = real };
+            foreach (var real in seen.Behind(use))
+            {
+                if (real.Key != use.Identity.Key)
+                    yield return use with { Identity = real };
+            }
         }
     }
 

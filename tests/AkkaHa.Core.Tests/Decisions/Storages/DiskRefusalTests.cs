@@ -96,9 +96,22 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
+    public void An_inspection_is_repeated_if_another_guest_has_got_a_disk_meanwhile()
+    {
+        ResourceDefinition[] added = [On(2, "/2"), On(3, "/3")];
+        var inspected = DiskRefusals.ToInspect(_cluster.State, added).ToList();
+        _cluster.Add(2, added[0]).Run();
+        Assert.False(DiskRefusals.MissesDisks(_cluster.State, added, inspected));
+
+        _cluster.Add(4, On(4, "/4")).Run();
+
+        Assert.True(DiskRefusals.MissesDisks(_cluster.State, added, inspected));
+    }
+
+    [Fact]
     public void The_CRMs_node_inspects_disks_unless_only_another_node_reaches_their_storage()
     {
-        NodeName Looker() => Submissions.DiskInspector(_cluster.State, new AddResource(Cluster.Definition(1), RequestedState.Started), _cluster.Seen(), Cluster.Node(2));
+        NodeName Looker() => DiskRefusals.Inspector(_cluster.State, Cluster.Definition(1), _cluster.Seen(), Cluster.Node(2));
 
         _cluster.Storages(1, ("nfs", true));
         _cluster.Storages(2, ("nfs", true));
