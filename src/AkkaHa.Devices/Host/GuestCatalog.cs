@@ -123,12 +123,14 @@ internal sealed class GuestCatalog
         }
     }
 
-    public void RegisterAlso(VmDefinition definition)
+    public void RegisterUnknown(params IEnumerable<VmDefinition> definitions)
     {
         lock (_lock)
         {
-            if (!IsKnown(definition))
-                RegisterAlso([GuestTraits.Of(definition)]);
+            // The last definition of a guest is its newest.
+            var unknown = definitions.Reverse().DistinctBy(guest => guest.Id).Where(guest => !IsKnown(guest)).ToList();
+            if (unknown.Count > 0)
+                RegisterAlso(unknown.ConvertAll(GuestTraits.Of));
         }
     }
 

@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Host;
 internal sealed class GuestScanner(
     IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing)
 {
-    private readonly List<VmDisk> _soughtDisks = [];
+    private readonly List<VmDefinition> _sought = [];
     private readonly Lock _lock = new();
     private Task _scan = Task.CompletedTask;
     private Task<Scan>? _nextScan;
@@ -105,7 +105,6 @@ internal sealed class GuestScanner(
     {
         while (true)
         {
-            catalog.RegisterAlso(definition);
             var scan = await NextScanAsync(definition).ConfigureAwait(false);
             // The replica's list may have replaced the fingerprint before the scan began. An instance under another
             // name was then missed.
@@ -145,8 +144,7 @@ internal sealed class GuestScanner(
     {
         lock (_lock)
         {
-            _soughtDisks.AddRange(GuestTraits.Of(sought).Disks
-                .Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
+            _sought.Add(sought);
             return _nextScan ??= AfterAsync(_scan);
         }
 
@@ -159,16 +157,18 @@ internal sealed class GuestScanner(
             lock (_lock)
             {
                 _nextScan = null;
-                scan = ScanAsync([.. _soughtDisks]);
-                _soughtDisks.Clear();
+                scan = ScanAsync([.. _sought]);
+                _sought.Clear();
                 _scan = scan;
             }
 
             return await scan.ConfigureAwait(false);
         }
 
-        async Task<Scan> ScanAsync(List<VmDisk> disks)
+        async Task<Scan> ScanAsync(List<VmDefinition> definitions)
         {
+            catalog.RegisterUnknown(definitions);
+            List<VmDisk> disks = [.. definitions.SelectMany(WrittenDisksOf)];
             IReadOnlyList<DiskWriter> writers = [];
             var overlays = FindOverlaysAsync(disks);
             var guests = await lister.SettleSharesAsync(FindCopiesAsync, CancellationToken.None).ConfigureAwait(false);
@@ -192,6 +192,9 @@ internal sealed class GuestScanner(
                 || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork));
         }
     }
+
+    private static IEnumerable<VmDisk> WrittenDisksOf(VmDefinition guest) => GuestTraits.Of(guest).Disks
+        .Select(path => guest.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path));
 
     private sealed record Scan(
         IReadOnlyList<RunningGuest> Guests, IReadOnlyList<DiskWriter> Writers, Dictionary<string, DiskOverlay> Overlays)

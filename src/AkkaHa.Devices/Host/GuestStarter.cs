@@ -172,7 +172,7 @@ internal sealed class GuestStarter(
     private void Recognize(VmDefinition guest)
     {
         if (guest.Driver is { IsFollowed: true })
-            catalog.RegisterAlso(guest);
+            catalog.RegisterUnknown(guest);
     }
 
     /// <summary>Activates a guest's volumes and creates its instance. The volumes are released if that fails.</summary>
