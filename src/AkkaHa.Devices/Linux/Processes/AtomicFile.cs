@@ -35,7 +35,7 @@ internal static class AtomicFile
             SyncDirectoryOf(path);
     }
 
-    /// <summary>Writes a draft, or a file that nobody reads yet.</summary>
+    /// <summary>Writes a draft, or a file that nobody reads meanwhile.</summary>
     public static void WriteInPlace(string path, FileMode creation, ReadOnlySpan<byte> content, FileStyle style)
     {
         var options = new FileStreamOptions { Mode = creation, Access = FileAccess.Write };
@@ -45,6 +45,8 @@ internal static class AtomicFile
         if (style.IsPrivate && !OperatingSystem.IsWindows())
             options.UnixCreateMode = FileStyle.OwnerOnly;
         using var file = new FileStream(path, options);
+        if (creation == FileMode.OpenOrCreate && file.Length > content.Length)
+            file.SetLength(content.Length);
         file.Write(content);
         if (style.IsChecked)
             CheckedFile.Seal(file.SafeFileHandle, content);
@@ -71,9 +73,10 @@ internal static class AtomicFile
     }
 
     /// <summary>Makes a rename or a deletion durable.</summary>
-    public static void SyncDirectoryOf(string path)
+    public static void SyncDirectoryOf(string path) => SyncDirectory(Path.GetDirectoryName(path)!);
+
+    public static void SyncDirectory(string directory)
     {
-        var directory = Path.GetDirectoryName(path)!;
         var descriptor = LibC.Open(directory, LibC.OReadOnly | LibC.OCloseOnExec, 0);
         var errno = descriptor < 0 || LibC.Fsync(descriptor) != 0 ? Marshal.GetLastPInvokeError() : 0;
         if (descriptor >= 0)

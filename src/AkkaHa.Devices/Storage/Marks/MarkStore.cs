@@ -16,8 +16,9 @@ internal sealed class MarkStore(string memoryFile, TimeProvider time) : IMarkSto
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
+    // Every node saves all marks, so the others make up for a lost file.
     private readonly SavedMarks _saved = new(
-        HintFile.Read(memoryFile), text => HintFile.WriteAsync(memoryFile, text), () => time.GetElapsedTime(0));
+        HintFile.Read(memoryFile), text => HintFile.OverwriteAsync(memoryFile, text), () => time.GetElapsedTime(0));
 
     private readonly MountThreads _threads = new();
 
