@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -86,9 +87,12 @@ internal static class Platforms
     /// <summary>The guest's number, which Proxmox passes in an option of its own.</summary>
     public static string? NumberOf(CommandLine commandLine) => commandLine.ValueOf("-id");
 
-    /// <summary>Whether a QEMU is only libvirt's probe of its capabilities, or a trial start.</summary>
+    /// <summary>Whether a QEMU is only asked for its version or capabilities, or is a trial start.</summary>
     public static bool IsProbe(CommandLine commandLine) => IsTrial(commandLine.GuestName)
-        || (commandLine.ValueOf("-machine") ?? commandLine.ValueOf("-M"))?.Split(',')[0] == "none";
+        || commandLine.Arguments.Any(argument => argument is "-version" or "--version" or "-help" or "--help" or "-h")
+        || QemuOptions.Of(commandLine.Arguments).Any(option => (option.Name, option.Value.Split(',')[0])
+            is ("machine" or "M", "none")
+            or ("machine" or "M" or "device" or "cpu" or "accel", "help" or "?"));
 
     public static bool IsTrial(string guestName) => guestName.StartsWith(TrialName, StringComparison.Ordinal);
 

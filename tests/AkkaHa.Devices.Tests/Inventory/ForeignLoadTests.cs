@@ -21,6 +21,16 @@ public sealed class ForeignLoadTests
         Assert.Equal((memoryMib, cpus), (load.MemoryMib, load.Cpus));
     }
 
+    [Theory]
+    [InlineData("--version", false)]
+    [InlineData("-spice port=0 -version", false)]
+    [InlineData("-M help", false)]
+    [InlineData("-device help", false)]
+    [InlineData("-cpu ?", false)]
+    [InlineData("-name help -M pc", true)]
+    public void A_query_of_QEMU_is_no_guest(string arguments, bool isGuest) =>
+        Assert.Equal(isGuest, ForeignProcesses.Read(new(["kvm", .. arguments.Split(' ')]), []) is not null);
+
     [Fact]
     public void A_trial_is_no_guest() =>
         Assert.Null(ForeignProcesses.Read(new(["kvm", "-name", $"guest={Platforms.TrialName}-pve1,debug=on"]), []));
