@@ -1,7 +1,9 @@
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Events;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Inventory;
@@ -20,6 +22,7 @@ public sealed class DamagedFileTests : IDisposable
     private const int Rounds = 40;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-damaged").FullName;
+    private readonly Boot _boot = new(new("pve1"), new("boot"));
     private readonly Random _chance = new(7);
 
     public void Dispose()
@@ -65,6 +68,39 @@ public sealed class DamagedFileTests : IDisposable
         GuestTraits[] guests = [new(ResourceId.Vm(100), Guid.NewGuid(), ["/vm/100.raw"])];
 
         Damage("known-guests.json", () => file.Write(guests), () => Assert.Throws<IOException>(file.Read));
+    }
+
+    [Fact]
+    public void A_damaged_permit_or_hold_counts_as_none()
+    {
+        var terms = new FreezeTerms(1, NeedsStorage: true, TimeSpan.FromSeconds(14), [Guid.NewGuid()]);
+        var permit = new FreezePermit(new(_boot, 1), Guid.NewGuid(), new(2, 3), terms, 1, [ResourceId.Vm(100)]);
+        var saved = new SavedFreeze(new FreezeState(terms).Accept(permit), TimeSpan.FromMinutes(1), ["/vm"]);
+        var held = new GuestHold(HoldPhase.Holding, TimeSpan.FromHours(1), TimeSpan.FromHours(25), 2, permit.Guests);
+        var (freeze, hold) = (new FreezeFile(_folder), new HoldFile(_folder));
+
+        Damage("freeze", () => freeze.Save(saved), () => Assert.Null(freeze.Load()));
+        Damage("hold", () => new HoldFile(_folder).Write(held), () => Assert.Null(hold.Read()));
+    }
+
+    [Fact]
+    public void A_damaged_owner_record_is_refused_unless_its_content_is_intact()
+    {
+        var record = new OwnershipRecord(new(new(3, _boot.Node, 77), 1234), _boot, DateTimeOffset.UnixEpoch)
+        {
+            Guest = ResourceId.Vm(100),
+            Disk = "/vm/a,b ü.raw",
+            Cluster = Guid.NewGuid(),
+        };
+        Assert.Equal(record, OwnershipRecord.Parse(record.ToText()));
+
+        Damage("owner", () => File.WriteAllText(At("owner"), record.ToText()), () =>
+        {
+            var read = record;
+            var failure = Record.Exception(() => read = OwnershipRecord.Parse(File.ReadAllText(At("owner"))));
+            Assert.True(failure is null or FormatException, $"{failure}");
+            Assert.Equal(record, read);
+        });
     }
 
     [Fact]

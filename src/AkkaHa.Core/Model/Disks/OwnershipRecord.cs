@@ -10,6 +10,9 @@ namespace AkkaHa.Core.Model;
 /// <param name="At">When it was written, on the writer's wall clock; for display only.</param>
 public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
 {
+    // The last member of the JSON object. It covers the text before it.
+    private const string ChecksumKey = "crc32c";
+
     /// <summary>The guest, in a disk's record; null in a guest's record, whose name identifies it.</summary>
     public ResourceId? Guest { get; init; }
 
@@ -29,6 +32,7 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
             text["disk"] = Disk;
         if (Cluster != Guid.Empty)
             text["cluster"] = Cluster.ToString();
+        text[ChecksumKey] = Checksum.Of(text.ToJsonString()[..^1]);
         return text.ToJsonString() + "\n";
     }
 
@@ -53,6 +57,8 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
             var json = JsonNode.Parse(text) as JsonObject ?? throw new FormatException("no ownership record");
             if (json["version"]?.GetValue<int>() != 1)
                 throw new FormatException("an ownership record of an unknown version");
+            if (json[ChecksumKey] is { } checksum && checksum.GetValue<uint>() != Checksum.Of(BeforeChecksum(text)))
+                throw new FormatException("an ownership record that does not match its checksum");
             var epochNode = json["epochNode"]!.GetValue<string>();
             var epoch = new Epoch(
                 json["epoch"]!.GetValue<long>(),
@@ -68,11 +74,14 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
                 Cluster = json["cluster"] is { } cluster ? Guid.Parse(cluster.GetValue<string>()) : Guid.Empty,
             };
         }
-        catch (Exception e) when (e is JsonException or NullReferenceException or InvalidOperationException)
+        catch (Exception e)
+            when (e is JsonException or NullReferenceException or InvalidOperationException or ArgumentException)
         {
             throw new FormatException("a damaged ownership record", e);
         }
     }
+
+    private static string BeforeChecksum(string text) => text[..text.LastIndexOf(',')];
 }
 
 /// <summary>How a change of owner ended.</summary>

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.Hold;
@@ -19,7 +20,8 @@ internal sealed class HoldFile(string runDirectory)
         {
             if (!File.Exists(_path))
                 return null;
-            using var reader = new BinaryReader(new MemoryStream(File.ReadAllBytes(_path)));
+            var content = CheckedFile.ReadBytes(_path) ?? throw CheckedFile.Damaged(_path);
+            using var reader = new BinaryReader(new MemoryStream(content));
             return reader.ReadInt32() == Version ? Read(reader) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
@@ -47,8 +49,7 @@ internal sealed class HoldFile(string runDirectory)
         else if (hold != _written || !File.Exists(_path))
         {
             Directory.CreateDirectory(runDirectory);
-            File.WriteAllBytes($"{_path}.new", BinaryFields.Bytes(writer => Write(writer, hold)));
-            File.Move($"{_path}.new", _path, overwrite: true);
+            AtomicFile.Write(_path, BinaryFields.Bytes(writer => Write(writer, hold)), FileStyle.Runtime);
         }
 
         _written = hold;

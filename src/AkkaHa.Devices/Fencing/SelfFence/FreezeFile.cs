@@ -1,5 +1,6 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
@@ -35,7 +36,8 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
     {
         try
         {
-            using var reader = new BinaryReader(new MemoryStream(File.ReadAllBytes(_path)));
+            var content = CheckedFile.ReadBytes(_path) ?? throw CheckedFile.Damaged(_path);
+            using var reader = new BinaryReader(new MemoryStream(content));
             return reader.ReadInt32() switch
             {
                 Version => Read(reader),
@@ -52,25 +54,9 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
 
     public bool Save(SavedFreeze saved)
     {
-        var isReplaced = saved.State.Permit is { } permit && Try(() =>
-        {
-            File.WriteAllBytes($"{_path}.new", BinaryFields.Bytes(writer => Write(writer, saved, permit)));
-            File.Move($"{_path}.new", _path, overwrite: true);
-        });
-        return isReplaced || !Directory.Exists(directory) || Try(() => File.Delete(_path));
-    }
-
-    private static bool Try(Action action)
-    {
-        try
-        {
-            action();
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        var isReplaced = saved.State.Permit is { } permit && BestEffort.Try(
+            () => AtomicFile.Write(_path, BinaryFields.Bytes(to => Write(to, saved, permit)), FileStyle.Runtime));
+        return isReplaced || !Directory.Exists(directory) || BestEffort.Try(() => File.Delete(_path));
     }
 
     private static void Write(BinaryWriter writer, SavedFreeze saved, FreezePermit permit)

@@ -77,7 +77,8 @@ public sealed class HeartbeatFileTests : IDisposable
         var bytes = File.ReadAllBytes(path);
         Assert.True(saved.Permit!.SaysTheSameAs(file.Load()!.State.Permit!));
 
-        // Version 0.4.0 wrote no terms of a hold, which take this many bytes at the end.
+        // Version 0.4.0 wrote no checksum, and no terms of a hold, which take this many bytes at the end.
+        File.Delete(path);
         var earlierLength = bytes.Length - 29;
         var random = new Random(1);
         for (var at = 0; at < bytes.Length; at++)
