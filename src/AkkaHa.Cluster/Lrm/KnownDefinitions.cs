@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.StateLog;
@@ -14,6 +15,8 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
 {
     public sealed record ReplicaLate;
 
+    // A change of one guest registers all of them again.
+    private readonly ConditionalWeakTable<ResourceDefinition, GuestTraits> _fingerprints = [];
     private ImmutableArray<ResourceDefinition>? _definitions;
     private long _digest;
     private bool _knowsUnlogged;
@@ -85,6 +88,6 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
     private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
         _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
 
-    private static List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
-        [.. definitions.Select(VmDefinitions.Of).Select(GuestTraits.Of)];
+    private List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
+        [.. definitions.Select(guest => _fingerprints.GetOrAdd(guest, each => GuestTraits.Of(VmDefinitions.Of(each))))];
 }

@@ -36,6 +36,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 {
     private sealed record ScanDue;
 
+    private sealed record PeriodicScanDue;
+
     private sealed record OperationChanged;
 
     private sealed record ReportDue;
@@ -185,6 +187,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<LeaveRequest>(OnLeave);
         Receive<LeaveTimedOut>(_ => _leaver.Tell(new LeaveReply(false)));
         Receive<ScanDue>(_ => Scan());
+        Receive<PeriodicScanDue>(_ => OnPeriodicScan());
         Receive<ReportDue>(_ => Report());
         Receive<Listed>(m => OnListed(m.Guests, m.Unlisted));
         Receive<ListFailed>(m => Take(_manager.ScanFailed(m.Why)));
@@ -209,7 +212,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
         // No initial delay: a guest that runs under another name is recognized, and killed on lease expiry, only once
         // the resource list is known.
-        Timers.StartPeriodicTimer("look", new ScanDue(), TimeSpan.Zero, _node.Times.LookInterval);
+        Timers.StartPeriodicTimer("look", new PeriodicScanDue(), TimeSpan.Zero, _node.Times.LookInterval);
         Timers.StartPeriodicTimer("report", new ReportDue(), _node.Times.ReportInterval);
         Take(_manager.Begin(survivors));
         Stash.UnstashAll();
@@ -305,6 +308,12 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     {
         _leaver = Sender;
         Take(_manager.Leave());
+    }
+
+    private void OnPeriodicScan()
+    {
+        _manager = _manager.WithoutOldAbsences();
+        Scan();
     }
 
     private void Scan()

@@ -49,6 +49,9 @@ internal sealed partial record LocalManager
     private (long AsOf, long AuditRound, ImmutableSortedDictionary<ResourceId, GuestReport> Guests) Before { get; init; } =
         (-1, -1, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty);
 
+    private ImmutableSortedDictionary<ResourceId, GuestReport> AtLastSweep { get; init; } =
+        ImmutableSortedDictionary<ResourceId, GuestReport>.Empty;
+
     private ImmutableHashSet<int> ExitedDuringScan { get; init; } = [];
 
     /// <summary>
@@ -288,6 +291,29 @@ internal sealed partial record LocalManager
         // After a failure a node is asked for many guests at once, and one report answers for all of them.
         return next.Searching.IsEmpty || guest is not null ? step.Then(m => m.Do(new LocalEffect.Report())) : step;
     }
+
+    /// <summary>
+    /// Drops the answers "not here" that have not changed since the last call. Otherwise every report of every node
+    /// would list each guest that was ever added. An omission proves nothing, so the CRM asks again if it has to.
+    /// </summary>
+    public LocalManager WithoutOldAbsences()
+    {
+        var old = Guests.Values
+            .Where(guest => ReferenceEquals(guest, AtLastSweep.GetValueOrDefault(guest.Id)) && IsMereAbsence(guest))
+            .Select(guest => guest.Id).Where(id => !Searching.Contains(id)).ToList();
+        var kept = Guests.RemoveRange(old);
+        return this with
+        {
+            Guests = kept,
+            AtLastSweep = kept,
+            // A scan in progress must not take this for a change, and ignore a copy that it finds.
+            Before = Before with { Guests = Before.Guests.RemoveRange(old.Where(IsAsBefore)) },
+        };
+    }
+
+    private static bool IsMereAbsence(GuestReport guest) => guest.SearchedAsOf >= 0
+        && guest with { SearchedAsOf = -1, SearchRound = -1 } == new GuestReport(
+            guest.Id, guest.Uuid, GuestState.Stopped, Token.None);
 
     private LocalStep AdoptUnmanaged(ResourceId id, RunningGuest guest) =>
         Adopt(

@@ -68,14 +68,15 @@ internal sealed class GuestCatalog
     public bool IsCurrent(OwnershipRecord record) =>
         Managed.Any(guest => guest.Id == record.Guest && guest.Disks.Contains(record.Disk));
 
-    public List<GuestTraits> Fingerprints()
+    /// <param name="isWanted">Selects guests before their aliases and written files are looked up.</param>
+    public List<GuestTraits> Fingerprints(Func<GuestTraits, bool>? isWanted = null)
     {
+        isWanted ??= _ => true;
         lock (_lock)
-            return
-            [
-                .. Shares.WithMarks(_managed.Select(_aliases.WithAliases).Concat(_removed.Values))
-                    .Select(guest => guest with { MovedToPorts = MoveOf(guest.Id).Ports }),
-            ];
+        {
+            var guests = _managed.Where(isWanted).Select(_aliases.WithAliases).Concat(_removed.Values.Where(isWanted));
+            return [.. Shares.WithMarks(guests).Select(WithMovedPorts)];
+        }
     }
 
     /// <summary>
@@ -194,7 +195,7 @@ internal sealed class GuestCatalog
         var running = guests.Where(guest => guest.State != RunState.Incoming).Select(guest => guest.Id).ToHashSet();
         lock (_lock)
         {
-            Shares.Note(Fingerprints().Where(g => running.Contains(g.Id)).SelectMany(WrittenBy, (g, file) => (g.Id, file)));
+            Shares.Note(Fingerprints(g => running.Contains(g.Id)).SelectMany(WrittenBy, (g, file) => (g.Id, file)));
             return [.. guests.Select(g => g.Id is { } id && _moves.ContainsKey(id) ? g with { HasMovedDisk = true } : g)];
         }
 
@@ -212,8 +213,8 @@ internal sealed class GuestCatalog
     /// <summary>Forgets removed guests whose processes have exited and whose last writes have finished.</summary>
     public void ForgetRemoved()
     {
-        var over = Fingerprints().FindAll(guest =>
-            guest is { IsRemoved: true, WrittenOnShares.Count: 0 }
+        var over = Fingerprints(guest => guest.IsRemoved).FindAll(guest =>
+            guest.WrittenOnShares.Count == 0
             && !guest.Processes.Any(process => process.Exists())
             && Disks.AreWritesOver([guest]));
         if (over.Count == 0)
@@ -287,6 +288,11 @@ internal sealed class GuestCatalog
         foreach (var guest in guests.Where(guest => guest.MovedToPorts.Count > 0))
             _moves[guest.Id] = DiskMove.None with { Ports = guest.MovedToPorts };
     }
+
+    private GuestTraits WithMovedPorts(GuestTraits guest) =>
+        MoveOf(guest.Id).Ports is var ports && ports.Count + guest.MovedToPorts.Count == 0
+            ? guest
+            : guest with { MovedToPorts = ports };
 
     private DiskMove MoveOf(ResourceId guest) => _moves.GetValueOrDefault(guest, DiskMove.None);
 }

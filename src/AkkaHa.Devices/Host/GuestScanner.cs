@@ -49,7 +49,7 @@ internal sealed class GuestScanner(
     public async Task<string?> FindWriterAsync(ResourceId id)
     {
         await catalog.ScanAliasesAsync().ConfigureAwait(false);
-        if (catalog.Fingerprints().Find(guest => guest.Id == id) is not { } sought)
+        if (catalog.Fingerprints(guest => guest.Id == id) is not [var sought, ..])
             return null;
         var writers = catalog.Copies.Writers(new OpenFileTable(), out _);
         return OtherWriterOf(sought, writers) is { } writer ? writer.Id?.ToString() ?? writer.Name : null;
@@ -177,7 +177,7 @@ internal sealed class GuestScanner(
                 || catalog.Disks.DropUnsentWrites(catalog.Fingerprints());
             var kernel = new DiskWriter(GuestReport.KernelAsWriter, 0, KernelHoldsWrites);
             var paths = disks.Select(disk => disk.Path).ToHashSet();
-            var others = catalog.Copies.OtherWriters(catalog.Fingerprints().Where(g => paths.Overlaps(g.Disks)));
+            var others = catalog.Copies.OtherWriters(catalog.Fingerprints(g => paths.Overlaps(g.Disks)));
             return new Scan(guests, [.. writers, .. others, kernel], await overlays.ConfigureAwait(false));
 
             async Task<IReadOnlyList<GuestCopy>> FindCopiesAsync(OpenFileTable files)

@@ -36,7 +36,9 @@ internal sealed class ShareWrites(TimeProvider time, IHostDisks host, Action cha
     {
         var marks = _marks.ToArray().OrderBy(mark => mark.Key.File, StringComparer.Ordinal)
             .ToLookup(mark => mark.Key.Guest, mark => (mark.Key.File, mark.Value.Server));
-        return guests.Select(guest => guest with
+        // Most guests have never run here.
+        bool IsUnmarked(GuestTraits guest) => guest.WrittenOnShares.Count == 0 && !marks.Contains(guest.Id);
+        return guests.Select(guest => IsUnmarked(guest) ? guest : guest with
         {
             WrittenOnShares = [.. marks[guest.Id].Select(mark => mark.File)],
             ShareServers = marks[guest.Id].ToDictionary(mark => mark.File, mark => mark.Server),
