@@ -95,7 +95,10 @@ internal sealed class QemuDisks(int pid, CommandLine commandLine, IEnumerable<Op
         var remote = commandLine.WrittenDisks.Where(disk => disk.Path is null).ToList();
         return guest => guest.Aliases.Any(aliases.Contains) || guest.Disks.Any(IsUsed);
 
-        bool IsUsed(string disk) => !new VmDisk(disk).IsRemote && !disk.StartsWith("json:", StringComparison.Ordinal)
+        static bool IsPath(string disk) =>
+            disk.StartsWith('/') || (!new VmDisk(disk).IsRemote && !disk.StartsWith("json:", StringComparison.Ordinal));
+
+        bool IsUsed(string disk) => IsPath(disk)
             ? files.Contains(OpenFile.Resolved(disk))
             : DiskUse.Of(new DiskDefinition("", disk)).Any(use => !use.Identity.IsBelow && IsInUse(use.Identity));
 

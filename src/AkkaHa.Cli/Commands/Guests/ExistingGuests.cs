@@ -89,7 +89,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     // after another, and must read its voters' answers in time to keep its authority.
     private static int AdoptionsAtOnce(List<Candidate> candidates)
     {
-        const int Fewest = 4, Most = 15, Batches = 6;
+        const int Fewest = 4, Most = 50, Batches = 6;
         return candidates.TrueForAll(each => DriverCapabilities.Of(each.Command.Definition.Driver).AdoptsInBulk)
             ? Math.Clamp(candidates.Count / Batches, Fewest, Most)
             : Fewest;
