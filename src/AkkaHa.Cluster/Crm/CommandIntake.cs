@@ -8,7 +8,6 @@ using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;
-using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
