@@ -18,7 +18,7 @@ public sealed class OldAbsenceTests
 
         Assert.Equal(7, swept.Guests[_guest.Id].SearchedAsOf);
         Assert.Empty(swept.WithoutOldAbsences().Guests);
-        Assert.Single(Answered(swept, found: null).WithoutOldAbsences().Guests);
+        Assert.Single(Answered(swept, found: null, round: 2).WithoutOldAbsences().Guests);
     }
 
     [Fact]
@@ -42,9 +42,9 @@ public sealed class OldAbsenceTests
         Assert.Equal(GuestState.Running, scanned.Guests[_guest.Id].State);
     }
 
-    private static LocalManager Answered(LocalManager manager, RunningGuest? found)
+    private static LocalManager Answered(LocalManager manager, RunningGuest? found, long round = 1)
     {
-        var (asked, effects) = manager.Search(_search);
+        var (asked, effects) = manager.Search(_search with { Round = round });
         return asked.Searched((LocalEffect.Search)effects[0], found).Next;
     }
 }
