@@ -20,10 +20,14 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     private static readonly TimeSpan StartBound = TimeSpan.FromSeconds(21);
 
     private readonly Dictionary<NodeName, TimeSpan> _reachedMajorityUntil = [];
+    private readonly Dictionary<(NodeName Node, NodeName Other), TimeSpan> _reachedUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _connectedUntil = [];
     private HashSet<NodeName> _reachMajority = [];
+    private HashSet<(NodeName Node, NodeName Other)> _reached = [];
     private HashSet<NodeName> _connected = [];
     private ImmutableSortedSet<NodeName> _voters = [];
+
+    private IReadOnlyCollection<NodeName> Voters => _voters.IsEmpty ? world.Machines.Keys.ToList() : _voters;
 
     public void VotersChanged(IEnumerable<NodeName> voters)
     {
@@ -36,12 +40,14 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
         var now = world.Elapsed;
         foreach (var node in _reachMajority)
             _reachedMajorityUntil[node] = now;
+        foreach (var pair in _reached)
+            _reachedUntil[pair] = now;
         foreach (var node in _connected)
             _connectedUntil[node] = now;
         var nodes = world.Machines.Keys.ToList();
-        IReadOnlyCollection<NodeName> voters = _voters.IsEmpty ? nodes : _voters;
-        var votes = Majorities.Of(voters.Count);
-        _reachMajority = [.. nodes.Where(n => IsUp(n) && voters.Count(o => Reaches(n, o)) >= votes)];
+        var (voters, votes) = (Voters, Majorities.Of(Voters.Count));
+        _reached = [.. from n in nodes where IsUp(n) from o in voters where Reaches(n, o) select (n, o)];
+        _reachMajority = [.. nodes.Where(n => voters.Count(o => _reached.Contains((n, o))) >= votes)];
         _connected = [.. nodes.Where(n => IsUp(n) && Component(n, nodes).Count(voters.Contains) >= votes)];
     }
 
@@ -51,8 +57,8 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     public void Fences(Machine user, NodeName target)
     {
         board.Checked();
-        var withoutMajority = world.Elapsed - _reachedMajorityUntil.GetValueOrDefault(user.Name);
-        if (!_reachMajority.Contains(user.Name) && withoutMajority > FenceBound)
+        var withoutMajority = world.Elapsed - LastMajorityOf(user.Name);
+        if (withoutMajority > FenceBound)
         {
             board.Violated("S2", FormattableString.Invariant(
                 $"{user.Name} switches {target} off, {withoutMajority.TotalSeconds:0.00} s after it last had a majority of the votes."));
@@ -68,6 +74,18 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
             board.Violated("S2", FormattableString.Invariant(
                 $"{machine.Name} starts {id}, {withoutMajority.TotalSeconds:0.00} s after it last was with a majority of the votes."));
         }
+    }
+
+    /// <summary>
+    /// The latest time since which a majority could have confirmed the node. The voters need not be up together: one
+    /// may answer and stop before the next starts, and each has still refused all other CRMs until its answer.
+    /// </summary>
+    private TimeSpan LastMajorityOf(NodeName node)
+    {
+        var inTurn = Voters.Select(voter => (node, voter))
+            .Select(pair => _reached.Contains(pair) ? world.Elapsed : _reachedUntil.GetValueOrDefault(pair))
+            .OrderDescending().ElementAt(Majorities.Of(Voters.Count) - 1);
+        return new[] { inTurn, _reachedMajorityUntil.GetValueOrDefault(node) }.Max();
     }
 
     private bool IsUp(NodeName node) =>
