@@ -17,7 +17,7 @@ internal static class WriteProbe
     private static int Unnamed =>
         0x400000 | (RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x4000 : 0x10000);
 
-    /// <summary>Why no file can be written there; null if one can, or if the directory is missing or not ours.</summary>
+    /// <summary>Why a write there fails; null if it does not, or if the directory is missing or not ours.</summary>
     /// <remarks>
     /// It writes only in doubt: even an empty file costs a commit of the file system's journal, and the disk may be an
     /// SD card.

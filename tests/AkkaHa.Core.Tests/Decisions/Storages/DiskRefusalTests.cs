@@ -111,7 +111,8 @@ public sealed class DiskRefusalTests
     [Fact]
     public void The_CRMs_node_inspects_disks_unless_only_another_node_reaches_their_storage()
     {
-        NodeName Looker() => DiskRefusals.Inspector(_cluster.State, Cluster.Definition(1), _cluster.Seen(), Cluster.Node(2));
+        NodeName Looker() =>
+            DiskRefusals.Inspector(_cluster.State, Cluster.Definition(1), _cluster.Seen(), Cluster.Node(2));
 
         _cluster.Storages(1, ("nfs", true));
         _cluster.Storages(2, ("nfs", true));

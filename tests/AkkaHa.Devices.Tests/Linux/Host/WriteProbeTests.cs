@@ -16,7 +16,8 @@ public sealed class WriteProbeTests : IAsyncLifetime
     {
         Directory.CreateDirectory(Mounted);
         var image = _folder["image"];
-        await Real.RunAsync("mkfs.ext4", "-q", "-N", "64", "-E", "lazy_itable_init=0,lazy_journal_init=0", image, "64M");
+        await Real.RunAsync(
+            "mkfs.ext4", "-q", "-N", "64", "-E", "lazy_itable_init=0,lazy_journal_init=0", image, "64M");
         await Real.RunAsync("mount", "-o", "loop,errors=remount-ro", image, Mounted);
         _device = Path.GetFileName((await Real.RunAsync("findmnt", "-no", "SOURCE", Mounted)).Output.Trim());
     }
