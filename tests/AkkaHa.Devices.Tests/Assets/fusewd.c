@@ -7,7 +7,7 @@
  * -i or FUSEWD_IDENTITY names the driver that it passes for.
  * An iLO has a pretimeout of 9 s, and IPMI announces no options.
  * While the file MOUNTPOINT.fails exists, keepalives fail, and while MOUNTPOINT.blocks exists, they block. */
-#define FUSE_USE_VERSION 31
+#define FUSE_USE_VERSION 35
 #include <errno.h>
 #include <fuse.h>
 #include <linux/watchdog.h>
