@@ -18,6 +18,8 @@ public sealed class ZoneDrillTests : IDisposable
         await using var lab = await Up(arbiterZone: "c", "--namespaces");
         await AddCanary(lab, "vm:900", "pve1");
         await AddCanary(lab, "vm:901", "pve3");
+        // The hosts may be proven off in either order, and only a priority reserves room for the later one's guests.
+        await Json(lab, "set", "vm:101", "--priority", "1");
 
         var planned = Targets(await Json(lab, "plan", "--fail", "a"), "resources");
         var powerCut = await Json(lab, "drill", "run", "power-off", "a", "--guests", "all");
