@@ -170,11 +170,11 @@ class Guest:
             {CREATE[tool]}""", check=True)
 
     def config(self) -> tuple[str, str]:
-        """Its node and its text."""
+        """Its node and its text, without the identity that Proxmox adds when it first writes the file."""
         for node in NODES:
             directory = "qemu-server" if self.tool == "qm" else "lxc"
             if text := self.lab.read(f"/etc/pve/nodes/{node}/{directory}/{self.number}.conf"):
-                return node, text
+                return node, re.sub(r"^meta: .*\n", "", text, flags=re.MULTILINE)
         return "", ""
 
     def view(self) -> View:

@@ -32,7 +32,7 @@ LIVE_MOVES = ("migrate", "ha-migrate", "akkaha-migrate")
 RESTARTS = ("crash", "reset", "reboot-inside")
 
 # What differs between two guests under one manager, too.
-INCIDENTAL = re.compile(r"^(smbios1|vmgenid|meta|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
+INCIDENTAL = re.compile(r"^(smbios1|vmgenid|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
 
 
 class ProxmoxPlatform:
