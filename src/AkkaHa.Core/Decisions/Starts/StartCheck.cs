@@ -216,7 +216,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             return false;
         var lostAt = LastHost(guest) is { } last ? last.DenialIndex ?? last.Proof?.DenialIndex ?? 0 : 0;
         var joinedSince = host.AdmittedIndex > Math.Max(lostAt, guest.Evidence.NewestQuestionOrOrder);
-        return guest.Evidence.IsManualStartLikely || (joinedSince && (host.EarlierBoots.IsEmpty || guest.MayHaveMoved));
+        return guest.Evidence.IsManualStartLikely(lostAt)
+            || (joinedSince && (host.EarlierBoots.IsEmpty || guest.MayHaveMoved));
     }
 
     private bool HadWriter(NodeRecord host, ResourceRecord guest) =>

@@ -104,8 +104,10 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     public bool IsUntouched => guest is { IsNewlyWanted: false, MayHaveMoved: false, AwaitsEveryAnswer: false };
 
     /// <summary>Whether an operator had to act for this start, and so may have tried a manual one first.</summary>
-    public bool IsManualStartLikely => guest.AwaitsEveryAnswer
-        || (guest is { UnseenSince: not null, AwaySince: null } && guest.ChangedIndex > guest.Token.Index);
+    /// <param name="lostAt">The log index of its last host's failure. Earlier changes were to a running guest.</param>
+    public bool IsManualStartLikely(long lostAt) => guest.AwaitsEveryAnswer
+        || (guest is { UnseenSince: not null, AwaySince: null } && guest.ChangedIndex > guest.Token.Index
+            && (guest.IsNewlyWanted || guest.ChangedIndex > lostAt));
 
     /// <summary>Whether it has been down for long enough for a manual start. An unknown time counts as long.</summary>
     public bool IsLate(DateTimeOffset now) => guest is { Owner: null, AwaySince: null, UnseenSince: null }

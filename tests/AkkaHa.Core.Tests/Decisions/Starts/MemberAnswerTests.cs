@@ -170,6 +170,22 @@ public sealed class MemberAnswerTests
         Assert.Single(Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout }));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void After_a_quick_reboot_only_a_change_made_since_makes_a_guest_wait_for_every_answer(
+        bool isChangedBefore, int starts)
+    {
+        var change = new SetResource(_cluster[1].Definition with { MaxRestart = 5 });
+        _cluster.PowerOn(Cluster.Node(1));
+        var admission = new AdmitBoot(_cluster.Seen().Reports[Cluster.Node(1)]);
+        _cluster.Give(isChangedBefore ? change : admission);
+        _cluster.Give(isChangedBefore ? admission : change);
+        var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
+
+        Assert.Equal(starts, Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout }).Count());
+    }
+
     [Fact]
     public void A_guest_that_an_operator_starts_waits_for_every_answer_and_names_the_missing_nodes()
     {
