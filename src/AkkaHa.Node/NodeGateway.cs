@@ -5,6 +5,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Diagnostics;
+using AkkaHa.Protocol.Operator;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Node;
@@ -14,6 +15,7 @@ internal sealed class NodeGateway
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource<ActorSystem> _system = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource<ActorSystem> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The settings since the last reload; null before the first.</summary>
     internal Settings.NodeSettings? Reloaded { get; set; }
@@ -39,11 +41,19 @@ internal sealed class NodeGateway
     /// <exception cref="TimeoutException">There was no answer in time.</exception>
     public async Task<object> AskAsync(object message, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var system = await Current.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
+        Task<ActorSystem> current, next;
+        lock (_lock)
+            (current, next) = (_system.Task, _next.Task);
+        var system = await current.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
+        var reply = system.ActorSelection($"/user/{ActorNames.Gateway}")
+            .Ask<object>(message, timeout, cancellationToken);
+        // A system drops requests while it terminates, as after a loss of quorum. Only a query is safe to repeat.
+        var isQuery = message is IOperatorRequest { Needs: Protocol.Operator.Access.View };
+        if (isQuery && await Task.WhenAny(reply, next).ConfigureAwait(false) == next)
+            return await AskAsync(message, timeout, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await system.ActorSelection($"/user/{ActorNames.Gateway}")
-                .Ask<object>(message, timeout, cancellationToken).ConfigureAwait(false);
+            return await reply.ConfigureAwait(false);
         }
         catch (AskTimeoutException e)
         {
@@ -81,6 +91,6 @@ internal sealed class NodeGateway
     internal void Close()
     {
         lock (_lock)
-            _system = new TaskCompletionSource<ActorSystem>(TaskCreationOptions.RunContinuationsAsynchronously);
+            (_system, _next) = (_next, new(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 }

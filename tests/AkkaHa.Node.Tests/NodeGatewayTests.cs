@@ -10,7 +10,7 @@ public sealed class NodeGatewayTests
 
     private sealed class Echo : ReceiveActor
     {
-        public Echo(string name) => Receive<StatusRequest>(_ => Sender.Tell(name));
+        public Echo(string name) => Receive<object>(m => m is not QuorumRequest, _ => Sender.Tell(name));
     }
 
     [Fact]
@@ -28,6 +28,24 @@ public sealed class NodeGatewayTests
         using var second = System("second");
         gateway.Open(second);
         Assert.Equal("second", await between);
+    }
+
+    [Fact]
+    public async Task Of_the_requests_that_a_terminating_system_drops_only_queries_are_repeated()
+    {
+        var gateway = new NodeGateway();
+        using var deaf = ActorSystem.Create("deaf");
+        gateway.Open(deaf);
+        var command = gateway.AskAsync(InitCluster.Instance, Patience, CancellationToken.None);
+        var query = gateway.AskAsync(StatusRequest.Instance, Patience, CancellationToken.None);
+
+        gateway.Close();
+        using var second = System("second");
+        gateway.Open(second);
+
+        Assert.Equal("second", await query);
+        Assert.Equal("second", await gateway.AskAsync(InitCluster.Instance, Patience, CancellationToken.None));
+        Assert.False(command.IsCompleted);
     }
 
     [Fact]
