@@ -62,6 +62,7 @@ internal sealed class CrmActor : TimedActor
     private readonly Forecasts _forecasts;
     private readonly BalanceEffects _balance;
     private readonly FollowEffects? _follow;
+    private readonly CommandIntake _intake;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
     private TimeSpan? _tickAt;
@@ -103,6 +104,7 @@ internal sealed class CrmActor : TimedActor
         _forecasts = new Forecasts(crm, _log);
         _follow = devices.PlatformHa is { } ha ? new FollowEffects(crm, _log, _observer, ha, storages, Advance) : null;
         _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
+        _intake = new CommandIntake(crm, _log, _observer, storages, _follow, Advance);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, fencing, replica, membership)), "life-signs");
 
@@ -113,7 +115,7 @@ internal sealed class CrmActor : TimedActor
         Receive<ReplicaReply>(OnReply);
         Receive<StateCompared>(OnCompared);
         ReceiveObservations();
-        ReceiveCommands(new CommandIntake(crm, _log, _observer, storages, _follow, Advance));
+        ReceiveCommands();
         ReceiveQueries();
     }
 
@@ -175,17 +177,17 @@ internal sealed class CrmActor : TimedActor
         Receive<AutoProtectEffects.Submitted>(_autoProtect.OnSubmitted);
     }
 
-    private void ReceiveCommands(CommandIntake intake)
+    private void ReceiveCommands()
     {
         Receive<ChangeNode>(m => _roster.OnChangeNode(m, Sender));
         Receive<CredentialPoll>(m => _credentials.OnPoll(m, Sender));
         Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, Sender));
-        Receive<Submit>(m => m.Command is StopDaemon, m => intake.OnStop((StopDaemon)m.Command, Sender));
+        Receive<Submit>(m => m.Command is StopDaemon, m => _intake.OnStop((StopDaemon)m.Command, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
-        Receive<Submit>(m => intake.OnSubmit(m, Sender));
-        Receive<DiskInspections.Ended>(intake.Inspections.OnEnded);
-        Receive<GuardReport>(m => intake.OnGuardReport(m, Sender));
-        Receive<PermitRequest>(m => intake.OnPermitRequest(m, Sender));
+        Receive<Submit>(m => _intake.OnSubmit(m, Sender));
+        Receive<DiskInspections.Ended>(_intake.Inspections.OnEnded);
+        Receive<GuardReport>(m => _intake.OnGuardReport(m, Sender));
+        Receive<PermitRequest>(m => _intake.OnPermitRequest(m, Sender));
         Receive<InitCluster>(_ => _voters.OnInit(Sender));
         Receive<ChangeVoter>(m => _voters.OnChangeVoter(m, Sender));
         Receive<ReplicaIdentity>(m => _voters.OnReplicaIdentity(m, Sender));
@@ -267,6 +269,7 @@ internal sealed class CrmActor : TimedActor
             _voters.ReportSilent();
         }
 
+        _intake.Inspections.OnTick();
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
         _panics.OnTick();

@@ -20,8 +20,10 @@ internal sealed class DiskInspections(
 
     public sealed record Ended(NodeName Host, List<Request> Requests, List<DiskUse> Disks, DiskSights Found);
 
+    private sealed record Batches(List<Request> Running, List<Request> Waiting);
+
     // A host is listed while it inspects.
-    private readonly Dictionary<NodeName, List<Request>> _waiting = [];
+    private readonly Dictionary<NodeName, Batches> _queues = [];
 
     public void Take(Submit submit, IActorRef asker)
     {
@@ -34,17 +36,26 @@ internal sealed class DiskInspections(
         }
 
         var host = DiskRefusals.Inspector(log.Projected, definition, observer.Current(), crm.Node.Self);
-        if (_waiting.TryGetValue(host, out var waiting))
-            waiting.Add(new(submit, asker, definition));
+        if (_queues.TryGetValue(host, out var queue))
+            queue.Waiting.Add(new(submit, asker, definition));
         else
             Begin(host, [new(submit, asker, definition)]);
+    }
+
+    /// <summary>LVM or a slow share can take longer than a gateway waits for a silent CRM.</summary>
+    public void OnTick()
+    {
+        if (!log.HasAuthority || log.Projected.FeatureLevel < FeatureLevel.Release06)
+            return;
+        foreach (var request in _queues.Values.SelectMany(queue => queue.Running.Concat(queue.Waiting)))
+            request.Asker.Tell(CommandPending.Instance);
     }
 
     public void OnEnded(Ended inspection)
     {
         var (host, requests, disks, found) = inspection;
         // A restarted CRM has forgotten its predecessor's inspections.
-        var next = _waiting.Remove(host, out var waiting) ? waiting : [];
+        var next = _queues.Remove(host, out var queue) ? queue.Waiting : [];
         var definitions = requests.ConvertAll(request => request.Definition);
         if (log.HasAuthority && DiskRefusals.MissesDisks(log.Projected, definitions, disks))
             next.InsertRange(0, requests);
@@ -56,7 +67,7 @@ internal sealed class DiskInspections(
 
     private void Begin(NodeName host, List<Request> requests)
     {
-        _waiting[host] = [];
+        _queues[host] = new(requests, []);
         var definitions = requests.ConvertAll(request => request.Definition);
         List<DiskUse> disks = [.. DiskRefusals.ToInspect(log.Projected, definitions)];
         var scan = host == crm.Node.Self

@@ -30,8 +30,8 @@ internal sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAcce
         _ => Access.Administer,
     };
 
-    // A platform's tools may have to write these first. Without a CRM, the gateway answers as early as ever.
-    TimeSpan IOperatorRequest.Timeout => TakesOver || Command is SetRequested or SetResource or RemoveResource
+    // These may wait for slow disks or a platform's tools. Without a CRM, the gateway still answers early.
+    TimeSpan IOperatorRequest.Timeout => Command is AddResource or SetRequested or SetResource or RemoveResource
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity or SetShutdownPolicy
             ? FoundGuestsRequest.ClientTimeout
             : IOperatorRequest.DefaultTimeout;
@@ -53,7 +53,7 @@ internal sealed record CommandAccepted(long Index)
     public override int GetHashCode() => Index.GetHashCode();
 }
 
-/// <summary>The CRM is writing the command to a platform, and answers later. Only a gateway gets this.</summary>
+/// <summary>The CRM inspects disks or writes to a platform, and answers later. Only a gateway gets this.</summary>
 internal sealed record CommandPending
 {
     public static CommandPending Instance { get; } = new();

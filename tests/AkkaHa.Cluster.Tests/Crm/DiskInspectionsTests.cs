@@ -14,13 +14,24 @@ public sealed class DiskInspectionsTests : IAsyncLifetime, IDiskSight
 {
     private sealed record Inspection(List<string> Disks, List<string> Added, TaskCompletionSource<DiskSights> Result);
 
+    private sealed class Asker : ReceiveActor
+    {
+        public Asker(TaskCompletionSource<object> answer) =>
+            ReceiveAny(message => _ = message is CommandPending || answer.TrySetResult(message));
+    }
+
     private readonly string _directory = Directory.CreateTempSubdirectory("akkaha-disks-").FullName;
     private readonly Channel<Inspection> _inspections = Channel.CreateUnbounded<Inspection>();
     private ActorSystem _system = null!;
+    private TimeSpan _gatewayTimeout;
 
     public async Task InitializeAsync()
     {
-        _system = SingleNode.Start(_directory, new FakeVmHost(), context => context with { DiskSight = this });
+        _system = SingleNode.Start(_directory, new FakeVmHost(), context =>
+        {
+            _gatewayTimeout = context.Times.AuthorityTtl + context.Times.StatusTimeout;
+            return context with { DiskSight = this };
+        });
         await Real.EventuallyAsync(
             () => Ask(ActorNames.Gateway, StatusRequest.Instance),
             answer => answer is StatusReply { IsStale: false, Nodes: [{ Condition: "online" }] },
@@ -55,6 +66,21 @@ public sealed class DiskInspectionsTests : IAsyncLifetime, IDiskSight
         Assert.Equal(0, _inspections.Reader.Count);
     }
 
+    [Fact]
+    public async Task A_gateway_waits_for_an_inspection_that_outlasts_its_timeout()
+    {
+        var running = Ask(ActorNames.Gateway, Addition(1));
+        var slow = await NextAsync();
+        var waiting = Ask(ActorNames.Gateway, Addition(2));
+
+        await Task.Delay(_gatewayTimeout + TimeSpan.FromSeconds(1));
+        slow.Result.SetResult(DiskSights.None);
+        (await NextAsync()).Result.SetResult(DiskSights.None);
+
+        Assert.IsType<CommandAccepted>(await running);
+        Assert.IsType<CommandAccepted>(await waiting);
+    }
+
     Task<DiskSights> IDiskSight.LookAsync(IReadOnlyCollection<DiskUse> disks, IReadOnlyCollection<DiskUse>? added)
     {
         var inspection = new Inspection(Paths(disks), Paths(added ?? disks), new());
@@ -69,8 +95,16 @@ public sealed class DiskInspectionsTests : IAsyncLifetime, IDiskSight
 
     private Task<Inspection> NextAsync() => _inspections.Reader.ReadAsync().AsTask().WaitAsync(Real.Patience);
 
-    private Task<object> Add(int number) =>
-        Ask(ActorNames.CrmCommands, new Submit(new AddResource(TestNode.Vm(number), RequestedState.Stopped)));
+    private static Submit Addition(int number) => new(new AddResource(TestNode.Vm(number), RequestedState.Stopped));
+
+    // A gateway would not keep the order of these commands.
+    private Task<object> Add(int number)
+    {
+        var answer = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var asker = _system.ActorOf(Props.Create(() => new Asker(answer)));
+        _system.ActorSelection($"/user/{ActorNames.CrmCommands}").Tell(Addition(number), asker);
+        return answer.Task.WaitAsync(Real.Patience);
+    }
 
     private Task<object> Ask(string actor, object request) =>
         _system.ActorSelection($"/user/{actor}").Ask<object>(request, Real.Patience);
