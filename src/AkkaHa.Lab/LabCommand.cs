@@ -159,7 +159,7 @@ internal static class LabCommand
     {
         var limit = new Option<double?>("--limit-seconds")
         {
-            Description = "The maximum failover time. Default: 15 s, or 30 s without fence devices, "
+            Description = "The maximum failover time. Default: 15 s, or 50 s without fence devices, "
                 + "plus the grace period if the node has power.",
         };
         var drill = new Command("drill", "Inject a fault into a temporary lab and print a report.");
@@ -181,7 +181,7 @@ internal static class LabCommand
     }
 
     private static int DefaultLimit(string drill, ParseResult parsed) =>
-        (parsed.GetValue(_power) == "none" ? 30 : 15) + drill switch
+        (parsed.GetValue(_power) == "none" ? 50 : 15) + drill switch
         {
             "kill-daemon" or "freeze-daemon" => 60,
             "cluster-cut" or "one-way" or "freeze-host" => 15,
