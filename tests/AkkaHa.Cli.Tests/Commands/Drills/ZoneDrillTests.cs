@@ -19,7 +19,7 @@ public sealed class ZoneDrillTests : IDisposable
         await AddCanary(lab, "vm:900", "pve1");
         await AddCanary(lab, "vm:901", "pve3");
         // The hosts may be proven off in either order, and only a priority reserves room for the later one's guests.
-        await Json(lab, "set", "vm:101", "--priority", "1");
+        Assert.Equal(0, (await Run(lab, "set", "vm:101", "--priority", "1")).ExitCode);
 
         var planned = Targets(await Json(lab, "plan", "--fail", "a"), "resources");
         var powerCut = await Json(lab, "drill", "run", "power-off", "a", "--guests", "all");
