@@ -114,6 +114,9 @@ internal sealed class BootstrapActor : TimedActor
         });
         Receive<ReplicaConfiguration>(m =>
         {
+            // The stand-in for a replica that was damaged while it ran knows no voters, and needs them for its reset.
+            if (m.Committed is null && _replica?.Committed is { } known)
+                Context.Local(ActorNames.Replica).Tell(new HearConfiguration(known));
             _replica = m;
             if (Formation.ClusterOf(m.Committed, m.Configuration) is { } cluster)
                 onCluster(cluster);
