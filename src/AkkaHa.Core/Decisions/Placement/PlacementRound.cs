@@ -83,8 +83,11 @@ internal sealed partial class PlacementRound
         var round = new PlacementRound(state, seen, settings);
         foreach (var (_, guest) in state.Resources)
         {
-            if (guest is { Actual: ActualState.Recovery, IsWanted: true, Owner: null })
-                round.KeepRoomAtHome(guest);
+            if (guest is not { Actual: ActualState.Recovery, IsWanted: true, Owner: null })
+                continue;
+            // One that was migrated manually runs already, and is adopted only once all hosts have answered.
+            round.ReserveWhereItRuns(guest);
+            round.KeepRoomAtHome(guest);
         }
 
         return new PlacementRound(round, state, failed: null) { IsForLiveMoves = areLive };
