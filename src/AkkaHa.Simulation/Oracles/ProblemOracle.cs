@@ -69,7 +69,8 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
             if (status.Resources.Find(guest => guest.Id == id) is { Requested: "started" } shown
                 && !Writers().Contains(id)
                 && !ProblemList.Of(status).Exists(p => p.Subject == $"{id}" || p.Subject == shown.Node?.Value))
-                board.Violated("L3", $"{id} has not written for a minute, and no problem names it or its node.");
+                board.Violated("L3", $"{id} has not written for a minute, and no problem names it or its node. "
+                    + $"It is shown as {shown.Actual} on {shown.Node}: {shown.Reason}");
         }
     }
 

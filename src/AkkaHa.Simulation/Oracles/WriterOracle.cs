@@ -18,13 +18,17 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
     private readonly HashSet<Guest> _outdated = [];
 
     private readonly Dictionary<ResourceId, NodeName> _lastNodes = [];
+
+    // The log learns of a manual move only by an adoption, and the guest may be down again before that.
+    private readonly Dictionary<ResourceId, NodeName> _leftByHand = [];
     private readonly HashSet<(ResourceId Id, NodeName Node)> _inPlaceWithoutRoom = [];
 
     /// <summary>Without admission control, a guest starts on its last node even if that has no room.</summary>
     public void Placed(ResourceId id, NodeName node)
     {
         _inPlaceWithoutRoom.RemoveWhere(start => start.Id == id);
-        var isInPlace = _lastNodes.TryGetValue(id, out var last) && last == node;
+        var isBack = _leftByHand.Remove(id, out var left) && left == node;
+        var isInPlace = isBack || (_lastNodes.TryGetValue(id, out var last) && last == node);
         _lastNodes[id] = node;
         var memory = board.State.Resources.Values
             .Where(each => each.Id == id || each.Owner?.Node == node || world.Machine(node).Guests.ContainsKey(each.Id))
@@ -38,6 +42,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 
     public void Runs(Machine machine, Guest guest)
     {
+        if (guest.Token == Token.None && _lastNodes.TryGetValue(guest.Id, out var source))
+            _leftByHand[guest.Id] = source;
         _lastNodes[guest.Id] = machine.Name;
         board.Checked();
         foreach (var other in world.Machines.Values)
