@@ -238,10 +238,12 @@ internal sealed class GuestTable(
             _ => (GuestExitReason.Crashed, "it crashed or was killed; see libvirt's log of the domain"),
         };
         marks.ForgetSending(guest.Name);
-        store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown);
-        // A restore that has failed can be repeated.
+        // A restore that has failed can be repeated. libvirt deletes a managed image once it is restored.
         var wasRestoring = guest is { Predecessor.Operation.Kind: OperationKind.Saved, WasSeenRunning: false };
-        var isSaved = cause == ExitCause.Save || (wasRestoring && log.ShowsFailedStart());
+        var hasImage = guest.Predecessor is { Operation.IsManagedSave: true }
+            && Held.HasManagedSave(guest.Domain) == true;
+        var isSaved = cause == ExitCause.Save || (wasRestoring && (hasImage || log.ShowsFailedStart()));
+        store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown && !isSaved);
         if (isSaved)
             saved.Note(guest.Uuid, store.IsManaged(guest.Uuid));
         else if (!log.ShowsFailedStart())
