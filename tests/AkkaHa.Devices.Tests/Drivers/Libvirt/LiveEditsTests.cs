@@ -54,6 +54,19 @@ public sealed class LiveEditsTests
         AssertSame(after, Read(after, live: before, first));
     }
 
+    [Theory]
+    [MemberData(nameof(Changes))]
+    public void An_edit_of_a_saved_guest_is_not_undone_by_its_restore(string from, string to)
+    {
+        var edited = Started.Replace(from, to, StringComparison.Ordinal);
+        var (before, after) = to == "" ? (edited, Started) : (Started, edited);
+
+        var saved = new DomainBundle(after, [], [], [], [], false)
+            .WithEdits(LiveEdits.WhileDown(XElement.Parse(after), Read(before, before)));
+
+        AssertSame(after, Read(after, live: before, saved));
+    }
+
     [Fact]
     public void A_live_change_wins_over_an_edit_of_the_same_part()
     {
@@ -70,8 +83,8 @@ public sealed class LiveEditsTests
     {
         var resized = Read(Started, live: WithCpus(3));
 
-        Assert.Single(LiveEdits.StillValid(XElement.Parse(Started), resized));
-        Assert.Empty(LiveEdits.StillValid(XElement.Parse(WithCpus(2)), resized));
+        Assert.Single(LiveEdits.WhileDown(XElement.Parse(Started), resized));
+        Assert.Empty(LiveEdits.WhileDown(XElement.Parse(WithCpus(2)), resized));
     }
 
     [Fact]

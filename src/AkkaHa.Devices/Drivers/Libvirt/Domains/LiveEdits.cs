@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <summary>A part of a running guest that differs from its persistent XML.</summary>
 /// <param name="Part">Its size, its balloon, or the key of a device.</param>
 /// <param name="Running">The part's fingerprint in the running guest; null if it lacks the device.</param>
-/// <param name="Xml">The part as it runs; null if it lacks the device.</param>
+/// <param name="Xml">The part as it runs; null if it lacks the device. A pending edit does not need it.</param>
 /// <param name="IsPending">Whether only the persistent XML was changed, for the next start.</param>
 internal sealed record LiveEdit(string Part, string? Running, string? Xml, bool IsPending);
 
@@ -54,13 +54,21 @@ internal static class LiveEdits
                 : definedBefore is not null && definedBefore.GetValueOrDefault(part) == now;
     }
 
-    /// <summary>The edits of a guest that is down, without those whose part was defined anew since.</summary>
-    public static IReadOnlyList<LiveEdit> StillValid(XElement persistent, DomainBundle before)
+    /// <summary>
+    /// The edits of a guest that is down. A part that is defined anew loses its live change, or else becomes pending: a
+    /// restore from saved memory brings the old part back, which must not look like a live change.
+    /// </summary>
+    public static IReadOnlyList<LiveEdit> WhileDown(XElement persistent, DomainBundle before)
     {
-        if (before.LiveEdits is not { } edits)
-            return [];
+        var edits = before.LiveEdits ?? [];
         var (now, earlier) = (Fingerprints(persistent), Fingerprints(DomainElements.Parse(before.Xml)));
-        return [.. edits.Where(edit => now.GetValueOrDefault(edit.Part) == earlier.GetValueOrDefault(edit.Part))];
+        bool IsRedefined(string part) => now.GetValueOrDefault(part) != earlier.GetValueOrDefault(part);
+        return
+        [
+            .. edits.Where(edit => edit.IsPending || !IsRedefined(edit.Part)),
+            .. from part in now.Keys.Where(IsRedefined).Except(edits.Select(edit => edit.Part))
+               select new LiveEdit(part, earlier.GetValueOrDefault(part), Xml: null, IsPending: true),
+        ];
     }
 
     /// <summary>Makes the edits to a domain, and returns it.</summary>

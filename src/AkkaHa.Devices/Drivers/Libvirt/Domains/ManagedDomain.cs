@@ -291,7 +291,7 @@ internal sealed class ManagedDomain(
         var keepsDevices = !isOff && committed is not null
             && LiveChanges.HaveSameDisks(persistent, DomainElements.Parse(committed.Xml));
         var edits = local.LiveXml is { } live ? LiveEdits.Between(persistent, DomainElements.Parse(live), committed)
-            : keepsDevices ? LiveEdits.StillValid(persistent, committed!)
+            : keepsDevices ? LiveEdits.WhileDown(persistent, committed!)
             : [];
         var devices = local.LiveDevices ?? (keepsDevices ? committed!.LiveDevices : []);
         var bundle = new DomainBundle(
