@@ -8,7 +8,6 @@ namespace AkkaHa.Core.Decisions.Placement;
 internal sealed class StorageCopies
 {
     private readonly Dictionary<NodeName, MarkView> _views = [];
-    private readonly List<NodeName> _withoutView = [];
     private readonly List<NodeName> _awaited = [];
     private readonly List<NodeName> _pending = [];
     private readonly List<NodeName> _cutOff = [];
@@ -30,8 +29,6 @@ internal sealed class StorageCopies
             var view = report?.Marks.Find(each => each.Storage == storage);
             if (view is { IsRead: true })
                 _views[node.Name] = view;
-            else
-                _withoutView.Add(node.Name);
             if (!node.IsOnline || !seen.Reached.Contains(node.Name))
                 continue;
             var status = report?.Storages.GetValueOrDefault(storage) ?? default;
@@ -74,20 +71,14 @@ internal sealed class StorageCopies
         ];
     }
 
-    /// <summary>
-    /// The hosts whose current marks this node does not find on the storage. One that has stopped reading it may have
-    /// had the copy itself, and counts only as part of a majority.
-    /// </summary>
+    /// <summary>The members whose current marks this node does not find on the storage.</summary>
     public List<NodeName> UnseenBy(NodeName node)
     {
         if (_unseen.TryGetValue(node, out var unseen))
             return unseen;
-        if (_views.GetValueOrDefault(node) is not { } view)
-            return _unseen[node] = [];
-        var readers = _views.Keys.Where(other => !view.SeesWritesOf(_views[other])).ToList();
-        var silent = _withoutView.FindAll(view.LacksNewestOf);
-        var isMajority = 2 * (readers.Count + silent.Count) > _hosts;
-        return _unseen[node] = [.. readers, .. isMajority ? silent : silent.Intersect(_awaited)];
+        return _unseen[node] = _views.GetValueOrDefault(node) is { } view
+            ? [.. _views.Keys.Where(other => !view.SeesWritesOf(_views[other])), .. _awaited.Where(view.LacksNewestOf)]
+            : [];
     }
 
     /// <summary>
