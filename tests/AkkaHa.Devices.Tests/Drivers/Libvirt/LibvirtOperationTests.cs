@@ -322,6 +322,25 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         Assert.Null((await NextExitAsync()).Successor);
     }
 
+    [Fact]
+    public async Task A_guest_whose_saved_memory_is_removed_restarts_with_its_hot_plugged_disk()
+    {
+        await AddScsiControllerAsync();
+        await StartAsync();
+        await Real.RunAsync("truncate", "--size", "1M", _folder["plugged"]);
+        await VirshAsync("attach-disk", Domain, _folder["plugged"], "sda", "--live");
+        var plugged = (await _driver.Definitions.ReadAsync(_committed, isStopped: false, default))!;
+        await VirshAsync("managedsave", Domain);
+        await ListedAsync();
+        await _driver.Definitions.ReadAsync(plugged, isStopped: false, default);
+        await VirshAsync("managedsave-remove", Domain);
+        Assert.Empty(await _driver.ListAsync());
+
+        await _driver.SpawnPausedAsync(Guest with { Driver = plugged.Driver, MayRestoreMemory = true }, Real.Token(5));
+
+        Assert.Contains(_folder["plugged"], await VirshAsync("domblklist", Domain), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("--running", RunState.Running)]
     [InlineData("--paused", RunState.Paused)]

@@ -30,7 +30,8 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var stamp = (_domain?.Name ?? ExpectedName) is { } name
-                ? StampOf(name, files.Definition(name), files.Status(name), files.Autostart(name))
+                ? StampOf(
+                    name, files.Definition(name), files.Status(name), files.Autostart(name), files.ManagedSave(name))
                 : null;
             if (_domain is not null && stamp == _domainStamp)
                 break;

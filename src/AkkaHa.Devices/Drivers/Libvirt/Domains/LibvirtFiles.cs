@@ -55,6 +55,8 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
     public string AdminUri(string daemon) => $"{daemon}://{new Uri(settings.Uri).AbsolutePath}"
         + (_socket is null ? "" : $"?socket={_socket.Replace("-sock", "-admin-sock", StringComparison.Ordinal)}");
 
+    public string ManagedSave(string name) => $"{Data}/save/{name}.save";
+
     public string Snapshots(string name) => $"{Data}/snapshot/{name}";
 
     public string Checkpoints(string name) => $"{Data}/checkpoint/{name}";

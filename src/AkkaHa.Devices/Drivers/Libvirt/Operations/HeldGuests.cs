@@ -45,7 +45,7 @@ internal sealed class HeldGuests(LibvirtFiles files, ExitWatchers watchers, Time
     {
         try
         {
-            return File.Exists(files.Local($"{files.Data}/save/{domain}.save"));
+            return File.Exists(files.Local(files.ManagedSave(domain)));
         }
         catch (IOException)
         {
