@@ -30,7 +30,7 @@ internal static class GuestProblems
         from host in seen.Reports.Values
         from guest in host.Guests.Values
         let pause = PauseOf(guest, host.Session.Node, seen)
-        where PauseReasons.IsResumable(pause)
+        where PauseReasons.IsResumable(pause) || pause == Standstill.PlatformTask
         select KeyValuePair.Create((guest.Id, host.Session.Node), pause)).ToImmutableDictionary();
 
     /// <summary>Why a guest is paused. An order or an unresponsive hypervisor erases that from its report.</summary>
