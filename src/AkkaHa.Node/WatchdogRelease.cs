@@ -11,7 +11,7 @@ internal sealed class WatchdogRelease(LeaseGuard guard, FeederClient? feeder) : 
 {
     public async ValueTask DisposeAsync()
     {
-        if (feeder is null || !guard.StayLeaseFree())
+        if (feeder is null || !guard.StayLeaseFree() || !await guard.EndHoldAsync().ConfigureAwait(false))
             return;
         // It would take the end of the feeder for the end of the lease, and kill the guests.
         guard.Dispose();

@@ -205,6 +205,8 @@ internal sealed class Daemon
         if (!dependents.IsEmpty)
             _machine.World.Trace.Add(_machine.Name.Value, $"leaves {string.Join(", ", dependents)} without a majority");
 
+        if (Guard.LeaseFreeSince is not null)
+            await Guard.EndHoldAsync();
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
     }
 

@@ -422,7 +422,7 @@ internal sealed class Machine
         World.Trace.Add(Name.Value, "daemon ended");
         daemon.Kill();
         Daemon = null;
-        if (LeaseFreeSince is not null)
+        if (LeaseFreeSince is not null && Watchdog.Hold is not { IsInPlace: true })
             Watchdog.Stop();
         World.Network.Kill(Name.Value);
         World.Oracles.TopologyChanged();

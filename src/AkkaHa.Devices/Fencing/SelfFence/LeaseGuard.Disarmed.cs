@@ -1,8 +1,12 @@
+using AkkaHa.Core.Leases;
+
 namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>While the cluster is disarmed, guests run without a lease from the voters.</summary>
 internal sealed partial class LeaseGuard
 {
+    private static readonly TimeSpan ResumeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly Lock _fileLock = new();
     private long? _leaseFree;
     private long _armedAt = -1;
@@ -90,6 +94,23 @@ internal sealed partial class LeaseGuard
     {
         lock (_state)
             return _staysLeaseFree = _leaseFree is not null;
+    }
+
+    /// <summary>
+    /// Has the feeder resume the guests that it has held while this lease-free daemon stalled. Once the watchdog is
+    /// released, nothing would.
+    /// </summary>
+    /// <returns>False if they are still held.</returns>
+    internal async Task<bool> EndHoldAsync()
+    {
+        var deadline = _bootTime() + ResumeTimeout;
+        while (Freeze?.Feeder is { Hold.Phase: not HoldPhase.Over } feeder && _bootTime() < deadline)
+        {
+            await feeder.ReportAsync(Until).ConfigureAwait(false);
+            await Task.Delay(FrozenSleep, _time).ConfigureAwait(false);
+        }
+
+        return Freeze?.Hold is not { IsInPlace: true };
     }
 
     // No longer than a normal lease, so that the bound that voters count from this node's reply covers the last one.
