@@ -276,6 +276,9 @@ internal sealed partial record LocalManager
         // Its writes may still be pending, so there is no answer yet.
         if (guest is { IsExiting: true } && guest.Id == id)
             return next.Do();
+        // A migration source that has outlived its kill never runs again, so it is no second copy.
+        if (guest is { State: RunState.Stopped } && guest.Id == id && search.Before is { State: GuestState.Departed })
+            guest = null;
         var operation = guest is { Id: null } ? guest.Operation : null;
         var step = guest is null || guest.Id != id
             ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with

@@ -67,9 +67,9 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is an arbiter.");
         if (!board.Log.MayRunOn(guest.Id, machine.Name))
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is none of the nodes that it is restricted to.");
-        // The kernel is already releasing the memory of a guest that was killed.
-        var memory = machine.Guests.Values
-            .Where(g => !IsUndiscovered(g) && !g.IsExiting && !_inPlaceWithoutRoom.Contains((g.Id, machine.Name)))
+        // The memory of a guest that was killed counts as free, however long the kernel takes to release it.
+        var memory = machine.Guests.Values.Where(g => g is { IsExiting: false, IsKilled: false })
+            .Where(g => !IsUndiscovered(g) && !_inPlaceWithoutRoom.Contains((g.Id, machine.Name)))
             .Sum(g => g.Definition.MemoryMib);
         var offered = MemoryOf(machine.Name);
         if (memory > offered && !IsUndiscovered(guest))
