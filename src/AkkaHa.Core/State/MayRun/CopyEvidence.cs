@@ -39,8 +39,8 @@ internal enum CopyEvent { Ordered, Reported, Asked, Released }
 /// MayHaveMoved       Exited, MigratedAway                  Ordered, Adopted
 /// IsElsewhere        MigratedAway                          Ordered, Adopted, Cleared
 /// IsMovedByHand      MovedByHand                           Ordered, Adopted, Cleared, Located
-/// IsAskedTwice       Exited, MigratedAway, Unmonitored,    Ordered, Adopted, Exited (the second round)
-///                    ManagedAgain
+/// IsAskedTwice       Exited, MigratedAway, Unmonitored,    Ordered, Adopted, Exited (the second round),
+///                    ManagedAgain                          FoundOnOwner
 /// IsNewlyWanted      Wanted                                Ordered, Adopted
 /// IsStartInDoubt     AfterLogGap                           Ordered, if no copy can be alive
 /// UnseenSince        Unseen, LongUnseen, Unmonitored       Confirmed, Adopted, WentDown
@@ -200,6 +200,9 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
 
     /// <summary>It is no longer ignored or disabled.</summary>
     public ResourceRecord ManagedAgain(bool asksTwice) => guest with { IsAskedTwice = asksTwice };
+
+    /// <summary>Its owner runs it and all other nodes have answered, so it was not in transit between them.</summary>
+    public ResourceRecord FoundOnOwner() => guest with { IsAskedTwice = false };
 
     /// <summary>An operator has added it, or requested its start.</summary>
     public ResourceRecord Wanted() => guest with { IsNewlyWanted = guest.Owner is null };

@@ -178,7 +178,11 @@ internal static class MayRunTransitions
                 continue;
             if (resource.Migration is null)
             {
-                state = state.With(resource.Gone(since) with { Actual = ActualState.Fence, WaitsSince = null });
+                // A second round would wait for every hypervisor, however long ago the guest was ignored.
+                var isFound = resource is { Actual: ActualState.Started, Unheard.IsEmpty: true }
+                    && state.FeatureLevel >= FeatureLevel.Release06;
+                var guest = isFound ? resource.Evidence.FoundOnOwner() : resource;
+                state = state.With(guest.Gone(since) with { Actual = ActualState.Fence, WaitsSince = null });
                 continue;
             }
 
