@@ -20,11 +20,14 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(16);
     // The feeder also gives held guests time to exit.
     private static readonly TimeSpan HoldAftermath = Aftermath + TimeSpan.FromSeconds(30);
+    // The feeder notices a guest's exit at its next tick, and this oracle at its next poll.
+    private static readonly TimeSpan FeedDelay = TimeSpan.FromSeconds(1) + Interval;
 
     private sealed record Kill(Machine Machine, Daemon? Daemon, string Guest);
 
     private readonly Dictionary<NodeName, TimeSpan> _excusedAt = [];
     private readonly Dictionary<NodeName, TimeSpan> _cannotHoldAt = [];
+    private readonly Dictionary<NodeName, TimeSpan> _unholdableAt = [];
     private readonly Dictionary<NodeName, TimeSpan> _nothingHeldAt = [];
     private readonly Dictionary<NodeName, TimeSpan> _daemonRanAt = [];
     private readonly Dictionary<Kill, TimeSpan> _unreported = [];
@@ -72,7 +75,8 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     public void WatchdogFires(Machine machine)
     {
         // One guest that is neither held nor gone is reason enough.
-        var couldHoldAll = machine.Guests.Values.All(guest => CouldHold(machine, guest));
+        var couldHoldAll = CouldHoldAll(machine)
+            && world.Elapsed - _unholdableAt.GetValueOrDefault(machine.Name) > FeedDelay;
         foreach (var guest in machine.Guests.Values)
             Check(machine, guest, "is reset by its watchdog under", couldHoldAll);
     }
@@ -113,6 +117,8 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
                 _nothingHeldAt[machine.Name] = world.Elapsed;
             if (CannotHold(machine))
                 _cannotHoldAt[machine.Name] = world.Elapsed;
+            if (isHolding && !CouldHoldAll(machine))
+                _unholdableAt[machine.Name] = world.Elapsed;
         }
 
         foreach (var (kill, at) in _unreported.ToList())
@@ -136,6 +142,8 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
 
     private bool WasJustExcused(Machine machine) =>
         world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
+
+    private bool CouldHoldAll(Machine machine) => machine.Guests.Values.All(guest => CouldHold(machine, guest));
 
     private bool CouldHold(Machine machine, Guest guest) =>
         !CannotHold(machine) && world.Elapsed - _cannotHoldAt.GetValueOrDefault(machine.Name) >= HoldAftermath
