@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace AkkaHa.Simulation.Faults;
 
@@ -183,6 +184,10 @@ public enum FaultKind
 /// </param>
 public sealed record Fault(FaultKind Kind, double AtSeconds, double LastsSeconds, ImmutableArray<string> Nodes)
 {
+    /// <summary>Whether an old mount ends when two other failures leave its host as the share's only reader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNeverThird { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => FormattableString.Invariant($"{Kind} {string.Join(",", Nodes)} for {LastsSeconds:0.0} s");
 }

@@ -196,7 +196,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 machine.Mailbox.IsReadable = false;
                 return () => machine.Mailbox.IsReadable = true;
             case FaultKind.OldShare:
-                return MountOldCopy(machine);
+                return MountOldCopy(machine, fault.IsNeverThird);
             case FaultKind.HeartbeatWritesFail or FaultKind.HeartbeatWritesHang:
                 machine.HeartbeatWrites =
                     fault.Kind == FaultKind.HeartbeatWritesFail ? StorageState.Failing : StorageState.Hanging;
@@ -315,7 +315,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         return () => control.Health = ControlHealth.Healthy;
     }
 
-    private Action MountOldCopy(Machine machine)
+    private Action MountOldCopy(Machine machine, bool isNeverThird)
     {
         var (copy, isOver) = (world.Oracles.Data.Copy(world.Share), false);
         world.Loop.After(TimeSpan.FromSeconds(30), () =>
@@ -324,8 +324,21 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return;
             machine.Mounted = copy;
             machine.Reset("it reboots with an outdated mount");
+            if (isNeverThird)
+                world.When(() => isOver || IsThirdFailure(), TimeSpan.MaxValue, _ => End());
         });
-        return () => (machine.Mounted, isOver) = (world.Share, true);
+        return End;
+
+        void End() => (machine.Mounted, isOver) = (world.Share, true);
+
+        // Outside the fault model: no other host reads the share, some for lack of a daemon, and the rest of storage.
+        bool IsThirdFailure()
+        {
+            var others = world.Machines.Values.Where(other => other != machine).ToList();
+            var running = others.FindAll(other => other.Daemon is not null);
+            return running.Count > 0 && running.Count < others.Count
+                && running.TrueForAll(other => other.Storage != StorageState.Healthy);
+        }
     }
 
     private static Action Storage(Machine machine, StorageState state)

@@ -21,7 +21,7 @@ internal static class OldShares
         var fault = new Fault(FaultKind.OldShare, chance.Between(15, 40), plan.SafetySeconds, [host]);
         return plan with
         {
-            Faults = [.. plan.Faults, fault],
+            Faults = [.. plan.Faults, fault with { IsNeverThird = true }],
             Operator = [.. plan.Operator.Where(step => PlacedSteps.Contains(step.Verb))],
         };
     }
