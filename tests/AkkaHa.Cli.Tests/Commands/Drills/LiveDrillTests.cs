@@ -18,14 +18,17 @@ public sealed class LiveDrillTests : IDisposable
         var config = lab.Config("pve1");
         var canary = await Akkaha.Run(_scratch.Folder, "drill", "canary", "vm:900", "--disk", $"lab:{Path.Combine(lab.Folder, "shared", "canary.raw")}", "--config", config);
         Assert.True(canary.ExitCode == 0, canary.Error);
-        await lab.Until("pve1", s => s["resources"]!.AsArray().Count(r => (string)r!["actual"]! == "started") == 4, "the canary");
+        var status = await lab.Until(
+            "pve1", s => s["resources"]!.AsArray().Count(r => (string)r!["actual"]! == "started") == 4, "the canary");
+        // The CRM records the power cut, and its events are out of reach while its host is off.
+        var victim = (string)status["crmNode"]! == "pve2" ? "pve3" : "pve2";
 
         // This hypervisor cannot migrate live, and a drill stops only the guests that it is meant to test.
-        var refused = await Akkaha.Run(_scratch.Folder, "drill", "run", "power-off", "pve2", "--config", config);
+        var refused = await Akkaha.Run(_scratch.Folder, "drill", "run", "power-off", victim, "--config", config);
         Assert.True(refused.ExitCode == 2, refused.Output + refused.Error);
         Assert.Contains("cannot migrate live", refused.Error, StringComparison.Ordinal);
 
-        var report = await Drill(config, "power-off", "pve2", "--guests", "all");
+        var report = await Drill(config, "power-off", victim, "--guests", "all");
         Assert.Equal(0, (long)report["conflicts"]!);
         var vms = report["vms"]!.AsArray();
         Assert.NotEmpty(vms);
@@ -35,7 +38,7 @@ public sealed class LiveDrillTests : IDisposable
         var events = JsonNode.Parse($"[{told.Replace("}\n{", "},{", StringComparison.Ordinal)}]")!.AsArray();
         foreach (var vm in vms)
         {
-            var struck = Times(events, "drill", "pve2", "powering off").Single();
+            var struck = Times(events, "drill", victim, "powering off").Single();
             var runs = Times(events, "resource-started", (string)vm!["id"]!, $"runs on {vm["to"]}").Last();
             Assert.Equal((runs - struck).TotalSeconds, (double)vm["recoverySeconds"]!, tolerance: 0.5);
         }
