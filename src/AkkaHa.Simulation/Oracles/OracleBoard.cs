@@ -196,6 +196,8 @@ internal sealed class OracleBoard
         QuietDay?.Committed(entry.Command);
         if (entry.Command is LoseNode loss)
             Availability.Lost(loss);
+        if (entry.Command is MoveResource move)
+            _writers.Moved(move);
         switch (entry.Command)
         {
             case ProveBoot proven:

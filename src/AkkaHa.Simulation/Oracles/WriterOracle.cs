@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.World;
 
@@ -35,6 +36,13 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
             .Sum(each => each.Definition.MemoryMib);
         if (isInPlace && !board.State.Options.AdmissionControl && memory > MemoryOf(node))
             _inPlaceWithoutRoom.Add((id, node));
+    }
+
+    /// <summary>An operator who moves a stopped guest chooses the node on which it starts in place.</summary>
+    public void Moved(MoveResource move)
+    {
+        if (board.State.Resources.GetValueOrDefault(move.Id) is { } guest && MoveRefusals.RunsNowhere(guest))
+            _lastNodes[move.Id] = move.Target;
     }
 
     /// <summary>A restored log knows only where each guest ran until its backup.</summary>
