@@ -16,6 +16,9 @@ internal static class Evacuation
     /// <summary>After this many failed migrations, a guest of a leaving node is restarted elsewhere instead.</summary>
     public const int MigrationTries = 3;
 
+    // Allows for the first probes of its storages, and for Proxmox, whose file system joins after the daemon.
+    private static readonly TimeSpan HomeReadyTimeout = TimeSpan.FromSeconds(30);
+
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (state.OpenDrill is null && !state.Nodes.Values.Any(n => n.Maintenance || n.Leaving is not null || n.Condemned is not null)
@@ -29,7 +32,7 @@ internal static class Evacuation
             var step = resource.Actual switch
             {
                 ActualState.Frozen when !MaintenanceTransitions.WaitsForItsNode(state, resource)
-                    && !WouldLoseMemory(state, resource, round) => new Thaw(resource.Id),
+                    && !AwaitsHome(state, seen, resource, round) => new Thaw(resource.Id),
                 ActualState.Started when resource.Owner is { } owner
                     && state.Nodes.TryGetValue(owner.Node, out var node) && node.IsOnline =>
                     Running(state, seen, resource, node, round, moving),
@@ -40,10 +43,16 @@ internal static class Evacuation
         }
     }
 
-    // A node that has just returned may not have its storages yet, and another one would boot the guest.
-    private static bool WouldLoseMemory(ClusterState state, ResourceRecord frozen, PlacementRound round) =>
-        frozen is { HasSavedMemory: true, IsWanted: true, ReturnTo: { } home } && state.Nodes.ContainsKey(home)
-        && round.UnitRefusal(MoveChecks.Placeable(frozen) with { Actual = ActualState.Recovery }, home) is not null;
+    // A node that has just returned may not be ready yet, and another one would get the guest. Saved memory would be
+    // lost by that, so its wait has no limit.
+    private static bool AwaitsHome(ClusterState state, Observations seen, ResourceRecord frozen, PlacementRound round)
+    {
+        if (frozen is not { IsWanted: true, ReturnTo: { } home } || !state.Nodes.ContainsKey(home))
+            return false;
+        var isJustBack = seen.ReachedSince.TryGetValue(home, out var since) && seen.Now - since < HomeReadyTimeout;
+        var starting = MoveChecks.Placeable(frozen) with { Actual = ActualState.Recovery };
+        return (isJustBack || frozen.HasSavedMemory) && round.UnitRefusal(starting, home) is not null;
+    }
 
     private static LogCommand? Running(
         ClusterState state, Observations seen, ResourceRecord resource, NodeRecord node, PlacementRound round,

@@ -47,6 +47,27 @@ public sealed class ShutdownPolicyTests
         Assert.Equal(("pve1", "pve1"), (_cluster.Where(1), _cluster.Where(2)));
     }
 
+    [Theory]
+    [InlineData(false, 29, false)]
+    [InlineData(false, 30, true)]
+    [InlineData(true, 1, true)]
+    public void A_frozen_guest_waits_briefly_until_its_host_can_run_it(bool hasStorage, int secondsBack, bool isThawed)
+    {
+        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Reboot));
+        _cluster.Run().Leave(1);
+        _cluster.Run().Storages(1, ("nfs", hasStorage));
+        _cluster.PowerOn(Cluster.Node(1));
+        foreach (var admission in Manager.Decide(_cluster.State, _cluster.Seen(), _cluster.Manager).OfType<AdmitBoot>())
+            _cluster.Give(admission);
+        var seen = _cluster.Seen();
+        var since = seen.ReachedSince.SetItem(Cluster.Node(1), seen.Now - TimeSpan.FromSeconds(secondsBack));
+
+        var steps = Evacuation.Decide(_cluster.State, seen with { ReachedSince = since }, _cluster.Manager.Placement);
+
+        Assert.Equal(isThawed, steps.Contains(new Thaw(Cluster.Vm(1))));
+    }
+
     [Fact]
     public void Hosts_that_all_shut_down_do_not_wait_for_each_other()
     {
