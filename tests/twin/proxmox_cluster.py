@@ -75,7 +75,8 @@ class ProxmoxCluster(Containers):
         self._stop_watchdog(host)
 
     def await_ready(self, node: str) -> None:
-        self.platform_check = "touch /etc/pve/twin && systemctl is-active pve-guests"
+        # pmxcfs refuses to mount over a file.
+        self.platform_check = "mountpoint -q /etc/pve && touch /etc/pve/twin && systemctl is-active pve-guests"
         if self.has_akkaha():
             super().await_ready(node)
         else:
