@@ -30,6 +30,7 @@ SETTINGS = "\tmax_restart 9\n"
 # A twin whose process is new has a boot to come, except after the first of these. After the second it always has.
 LIVE_MOVES = ("migrate", "ha-migrate", "akkaha-migrate")
 RESTARTS = ("crash", "reset", "reboot-inside")
+LOCK_TIMEOUT = re.compile(r"can't lock file .* got timeout")
 
 # What differs between two guests under one manager, too.
 INCIDENTAL = re.compile(r"^(smbios1|vmgenid|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
@@ -134,6 +135,9 @@ class ProxmoxPair:
     def follow(self, name: str, codes: list[int], output: str = "") -> None:
         """Takes the twin one step further."""
         if self.platform.is_recording:
+            # Proxmox's own tasks have raced for the guest's lock, so this answer is no reference.
+            if any(codes) and LOCK_TIMEOUT.search(output):
+                raise BrokenTwin(f"{name} has timed out on its lock")
             self._settle(name)
             self.transcript.append({"step": name, "codes": codes, "output": output, "then": self._observe()})
             if os.environ.get("TWIN_VERBOSE") and any(codes):
