@@ -43,8 +43,8 @@ internal static class Evacuation
         }
     }
 
-    // A node that has just returned may not be ready yet, and another one would get the guest. Saved memory would be
-    // lost by that, so its wait has no limit.
+    // A node that has just returned may not be ready yet, so the guest would start elsewhere. A guest with saved
+    // memory would lose it there, and waits without limit.
     private static bool AwaitsHome(ClusterState state, Observations seen, ResourceRecord frozen, PlacementRound round)
     {
         if (frozen is not { IsWanted: true, ReturnTo: { } home } || !state.Nodes.ContainsKey(home))
