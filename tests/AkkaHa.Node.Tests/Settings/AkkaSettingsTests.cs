@@ -75,7 +75,8 @@ public sealed class AkkaSettingsTests
     [InlineData("akka = null")]
     [InlineData("akka.cluster = null, akka.cluster { log-info = off }")]
     public void Null_does_not_remove_a_setting_of_AkkaHa(string text) =>
-        Assert.Equal(["voter", "crm", "level-5", "level-6"], Of(text).GetStringList("akka.cluster.roles"));
+        Assert.Equal(
+            ["voter", "crm", "level-5", "level-6", "level-7"], Of(text).GetStringList("akka.cluster.roles"));
 
     [Theory]
     [InlineData("akka.cluster = 5", "akka.cluster is '5'; expected an object")]

@@ -9,7 +9,8 @@ internal enum FeatureLevel
     /// <summary>The lowest level that a member may have. Old logs also hold lower numbers.</summary>
     Oldest = 5,
     Release06 = 6,
-    Current = Release06,
+    Release07 = 7,
+    Current = Release07,
 }
 
 internal static class FeatureLevelText
