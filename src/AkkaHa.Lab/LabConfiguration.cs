@@ -6,7 +6,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab;
 
-/// <summary>Writes the HOCON file of a lab node.</summary>
+/// <summary>Writes the HOCON file of a lab node. It sets no timeout, so that a lab shows what a site would get.</summary>
 internal static class LabConfiguration
 {
     public static string Of(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)
@@ -21,7 +21,6 @@ internal static class LabConfiguration
             akkaha.tls.certificate = none
             # A lab behaves the same on every machine.
             akkaha.hypervisor.qemu.accelerator = tcg
-            {{(plan.Settings is { } settings ? $"include required(file({Quote(settings)}))" : "")}}
             akkaha {
               node = {{node}}
               data-directory = {{Quote(Path.Combine(plan.MachineDirectory(node), "data"))}}
@@ -53,8 +52,6 @@ internal static class LabConfiguration
               storage {
                 {{LabPlan.Storage}} { {{Storage(plan)}} }
               }
-              # All the nodes of a lab share one machine, which may be busy with other things.
-              storage-probe { deadline = 20s, rise = 1, fail-after = 60s }
               fencing {
                 devices {
             """);
@@ -87,6 +84,9 @@ internal static class LabConfiguration
         }
 
         text.Append("}\n");
+        // In HOCON the last value wins.
+        if (plan.Settings is { } settings)
+            text.Append(CultureInfo.InvariantCulture, $"include required(file({Quote(settings)}))\n");
         return text.ToString();
     }
 
