@@ -80,6 +80,7 @@ internal sealed class DeviceFactory(
         var providing = WatchdogDevices.OfThisHost.ProvideAsync(settings.Watchdog.Device, tools);
         if (await providing.ConfigureAwait(false) is { } why)
             Log.Warn($"{settings.Node} has no watchdog: {why}");
+        await WatchdogDevices.OfThisHost.LoadSoftdogBesideAsync(settings.Watchdog.Device, tools).ConfigureAwait(false);
         await feeder.EnsureRunningAsync(stop).ConfigureAwait(false);
         return feeder;
     }

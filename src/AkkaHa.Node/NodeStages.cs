@@ -263,7 +263,9 @@ internal sealed class NodeStages(
         var reason = armed.Doubt(watchdog);
         if (reason is not null)
             warn($"{node}: its watchdog is active, but provides no time proof: {reason}");
-        if (feeder.ArmedTimeout != configured.Timeout)
+        _problems.Add(() => new ClockSource().ProblemsOf(node));
+        var isHalved = feeder.ArmedTimeout == ResetTime.Half(configured.Timeout) && armed.Resets(watchdog).IsHalved;
+        if (feeder.ArmedTimeout != configured.Timeout && !isHalved)
         {
             warn(string.Create(
                 CultureInfo.InvariantCulture,

@@ -15,7 +15,7 @@ public static class Program
         ["power-controller", .. var rest] => PowerControllerServer.RunAsync(rest, Real.Time),
         ["power-client", .. var rest] => PowerControllerClient.RunAsync(rest, Real.Time),
         ["watchdog-feeder", .. var rest] => WatchdogFeeder.RunAsync(rest),
-        [Fencing.Watchdog.BoardProgram.Command] => Fencing.Watchdog.BoardProgram.RunAsync(),
+        [Fencing.Watchdog.BoardProgram.Command, var fault] => Fencing.Watchdog.BoardProgram.RunAsync(fault),
         [Storage.RootSquashTests.Command, var share] => Storage.RootSquashTests.UseShareAsync(share),
         [StorageClientProgram.Command, var kind, var lab, var host] =>
             StorageClientProgram.RunAsync(kind, lab, int.Parse(host)),

@@ -106,15 +106,23 @@ internal sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
     /// <summary>Why the watchdog would not reset this host at all; null if it would.</summary>
     internal string? WhyNoReset(string? identity) =>
         Facts(identity) is not { } facts ? null
-        : Reset(facts.Identity).Basis == ResetBasis.NoReset
+        : Reset(identity).Basis == ResetBasis.NoReset
             ? $"its watchdog ({facts.Identity}) did not reset it in a drill; enable it in the firmware's settings, "
                 + $"delete {ResetFile}, and restart the daemon"
         : WatchdogAction.OfThisHost.WhyNoReset(facts);
 
     /// <summary>How long after its last keepalive it resets this host, at the latest.</summary>
     /// <param name="identity">The identity that the watchdog driver reports, if already known.</param>
-    public ResetTime Reset(string? identity = null) =>
-        new ResetFile(ResetFile, Facts(identity)?.Identity ?? "", Timeout).Read();
+    public ResetTime Reset(string? identity = null) => Resets(identity).Read();
+
+    /// <summary>What drills have measured.</summary>
+    /// <param name="identity">Null if the feeder was not asked, which may have halved the timeout.</param>
+    internal ResetFile Resets(string? identity)
+    {
+        var (facts, half) = (Facts(identity), ResetTime.Half(Timeout));
+        var isHalved = identity is null && facts?.RunningTimeout == half;
+        return new(ResetFile, facts?.Identity ?? "", isHalved ? half : Timeout);
+    }
 
     private WatchdogFacts? Facts(string? identity) => WatchdogDevices.OfThisHost.Facts(Device!, identity);
 }

@@ -2,7 +2,7 @@
  *
  * usage: fusewd MOUNTPOINT COMMAND [nowayout] [-i IDENTITY]
  * MOUNTPOINT/watchdog is the device; COMMAND runs when it expires. Opening arms it, a write or KEEPALIVE feeds it,
- * a close after 'V' disarms it, any other close leaves it running.
+ * a close after 'V' disarms it, any other close feeds it, as in Linux.
  * MOUNTPOINT/state reads "armed N", "disarmed N" or "fired N": N is how often it was fed.
  * -i or FUSEWD_IDENTITY names the driver that it passes for.
  * An iLO has a pretimeout of 9 s, and IPMI announces no options.
@@ -100,6 +100,10 @@ static int do_release(const char *path, struct fuse_file_info *fi)
     opened = 0;
     if (magic && magic_close)
         armed = 0;
+    else {
+        last = now();
+        feeds++;
+    }
     pthread_mutex_unlock(&lock);
     return 0;
 }

@@ -31,13 +31,13 @@ internal static class FenceCheck
     private static Finding Reset(ResetTime reset, NodeSettings settings)
     {
         var time = ToleranceCheck.Text(reset.Value);
-        return reset.Basis == ResetBasis.Measured
-            ? new(false, $"A drill has measured its reset: at most {time} after the last keepalive.")
-            : new(false, $"Its reset is not measured, so {time} are assumed. On another node, run: "
-                + $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s")
-            {
-                IsOpen = true,
-            };
+        if (reset.Basis == ResetBasis.Measured)
+            return new(false, $"A drill has measured its reset: at most {time} after the last keepalive.");
+        var unmeasured = reset.Basis == ResetBasis.Derived
+            ? "Its chip counts twice, so its timeout was halved. That is not measured yet"
+            : "Its reset is not measured";
+        var drill = $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s";
+        return new(false, $"{unmeasured}, so {time} are assumed. On another node, run: {drill}") { IsOpen = true };
     }
 
     private static async Task<IReadOnlyList<Finding>> Devices(NodeSettings settings)

@@ -136,6 +136,9 @@ internal static class ProblemKinds
     public static ProblemKind WatchdogNoReset { get; } = Add(new(
         "watchdog-no-reset", Warning, ProblemScope.Node, "Its watchdog is set not to reset it, and proves nothing."));
 
+    public static ProblemKind ClockSource { get; } = Add(new(
+        "clock-source", Warning, ProblemScope.Node, "Its kernel's clock source loses time while the host stalls."));
+
     public static ProblemKind Certificate { get; } = Add(new(
         "certificate", Warning, ProblemScope.Node, "Its certificate is invalid or expires soon.")
     { Alert = OwnEvent("certificate-ends") });

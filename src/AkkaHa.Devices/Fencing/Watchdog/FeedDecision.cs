@@ -8,6 +8,9 @@ internal readonly record struct FeedDecision(bool IsFed, string Reason)
     /// <summary>The boot is lease-free and has no daemon, so no proof relies on the watchdog.</summary>
     public static FeedDecision Released { get; } = new(IsFed: true, "released");
 
+    /// <summary>Whether this decision to feed still stands later, when no new one can be made.</summary>
+    public bool StillFeeds(bool hasLease) => IsFed && (hasLease || Reason != "lease");
+
     /// <summary>
     /// The watchdog is fed while the lease is valid, or while no guest can act: an outage need not reset a node that
     /// holds its guests or has killed them.

@@ -56,6 +56,10 @@ internal sealed record FeederSettings(string Device, TimeSpan Timeout, string Fo
     public static TimeSpan FeedIntervalOf(TimeSpan timeout) =>
         TimeSpan.FromTicks(Math.Min(timeout.Ticks / 5, TimeSpan.TicksPerSecond));
 
+    /// <summary>The measurements of a watchdog with its present timeout; null if there is no such file.</summary>
+    internal ResetFile? ResetFileOf(IWatchdog watchdog) =>
+        ResetFile is { } path ? new(path, watchdog.Identity, watchdog.Timeout) : null;
+
     internal IReadOnlyList<string> ToArguments() =>
     [
         "--device", Device,

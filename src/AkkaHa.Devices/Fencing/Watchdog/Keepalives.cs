@@ -12,6 +12,10 @@ internal sealed class Keepalives(IWatchdog watchdog, Action<string> log)
     private long _lastTicks = HostClock.BootTime().Ticks;
     private bool _isFailing;
     private bool _isDisarmed;
+    private volatile bool _isSending;
+
+    /// <summary>Whether a keepalive is waiting for the driver.</summary>
+    public bool IsSending => _isSending;
 
     /// <summary>When the last successful keepalive began, on CLOCK_BOOTTIME.</summary>
     public TimeSpan Last => TimeSpan.FromTicks(Volatile.Read(ref _lastTicks));
@@ -26,6 +30,7 @@ internal sealed class Keepalives(IWatchdog watchdog, Action<string> log)
             try
             {
                 var began = HostClock.BootTime();
+                _isSending = true;
                 watchdog.Feed();
                 Volatile.Write(ref _lastTicks, began.Ticks);
             }
@@ -33,6 +38,8 @@ internal sealed class Keepalives(IWatchdog watchdog, Action<string> log)
             {
                 error = e.Message;
             }
+
+            _isSending = false;
         }
 
         if (_isFailing != error is not null)

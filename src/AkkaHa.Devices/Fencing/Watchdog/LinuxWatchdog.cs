@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Devices.Linux.Processes;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 
@@ -24,14 +25,17 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     private const int MaxSecondsAdded = 5;
 
     private readonly string _path;
-    private int _descriptor;
+    private bool _setsTimeout;
 
     private LinuxWatchdog(string path, int descriptor)
     {
         _path = path;
-        _descriptor = descriptor;
+        Descriptor = descriptor;
         Identity = "";
     }
+
+    /// <summary>Negative once it is closed.</summary>
+    public int Descriptor { get; private set; }
 
     public string Identity { get; private set; }
 
@@ -72,6 +76,25 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         }
     }
 
+    /// <summary>Continues with a device that another process has armed. It is not fed, and keeps its timeout.</summary>
+    /// <exception cref="IOException">The driver does not answer.</exception>
+    public static LinuxWatchdog Adopt(string path, SafeFileHandle device)
+    {
+        var watchdog = new LinuxWatchdog(path, (int)device.DangerousGetHandle());
+        device.SetHandleAsInvalid();
+        watchdog.Identify();
+        watchdog.ReadTimeout();
+        return watchdog;
+    }
+
+    /// <summary>Sets a shorter timeout, if the driver accepts it.</summary>
+    public void TryShorten(TimeSpan timeout)
+    {
+        var seconds = (int)timeout.TotalSeconds;
+        if (LibC.Ioctl(Descriptor, SetTimeout, &seconds) == 0)
+            ReadTimeout();
+    }
+
     public void Feed()
     {
         // The kernel ignores the argument, but the ioctl number declares one, and out-of-tree drivers write to it.
@@ -81,23 +104,23 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
 
     public void Disarm()
     {
-        if (_descriptor < 0)
+        if (Descriptor < 0)
             return;
         var magic = (byte)'V';
-        LibC.Write(_descriptor, &magic, 1);
+        LibC.Write(Descriptor, &magic, 1);
         Dispose();
     }
 
     /// <summary>Closes the device. It keeps running and fires, unless it was disarmed.</summary>
     public void Dispose()
     {
-        if (_descriptor < 0)
+        if (Descriptor < 0)
             return;
-        LibC.Close(_descriptor);
-        _descriptor = -1;
+        LibC.Close(Descriptor);
+        Descriptor = -1;
     }
 
-    private void SetUp(TimeSpan timeout)
+    private void Identify()
     {
         // struct watchdog_info: options, firmware version, identity
         var info = stackalloc byte[IdentityOffset + IdentityLength];
@@ -111,13 +134,23 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         if ((options & RaisesOnlyAlarms) != 0)
             throw new IOException($"{_path} cannot fence this host: {WatchdogAction.AlarmOnly(Identity)}.");
         CanDisarm = (options & HasMagicClose) != 0 && WatchdogFacts.Read(_path, Identity)?.NoWayOut != true;
+        _setsTimeout = (options & HasSetTimeout) != 0;
+    }
 
-        timeout += RemovePretimeout();
-        var seconds = (int)Math.Round(timeout.TotalSeconds);
-        if ((options & HasSetTimeout) != 0)
-            NegotiateTimeout(seconds);
+    private void ReadTimeout()
+    {
+        int seconds;
         Control(GetTimeout, &seconds, "report its timeout");
         Timeout = TimeSpan.FromSeconds(seconds);
+    }
+
+    private void SetUp(TimeSpan timeout)
+    {
+        Identify();
+        timeout += RemovePretimeout();
+        if (_setsTimeout)
+            NegotiateTimeout((int)Math.Round(timeout.TotalSeconds));
+        ReadTimeout();
         if (Timeout < timeout || Timeout > timeout + TimeSpan.FromSeconds(MaxSecondsAdded))
         {
             throw new IOException(string.Create(
@@ -136,8 +169,8 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     {
         var (none, seconds) = (0, 0);
         // Most drivers have none, and refuse both requests.
-        _ = LibC.Ioctl(_descriptor, SetPretimeout, &none);
-        return TimeSpan.FromSeconds(LibC.Ioctl(_descriptor, GetPretimeout, &seconds) == 0 ? seconds : 0);
+        _ = LibC.Ioctl(Descriptor, SetPretimeout, &none);
+        return TimeSpan.FromSeconds(LibC.Ioctl(Descriptor, GetPretimeout, &seconds) == 0 ? seconds : 0);
     }
 
     private void NegotiateTimeout(int seconds)
@@ -145,7 +178,7 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         for (var longer = seconds; longer < seconds + MaxSecondsAdded; longer++)
         {
             var tried = longer;
-            if (LibC.Ioctl(_descriptor, SetTimeout, &tried) == 0)
+            if (LibC.Ioctl(Descriptor, SetTimeout, &tried) == 0)
                 return;
             if (Marshal.GetLastPInvokeError() != LibC.EInval)
                 break;
@@ -156,9 +189,9 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
 
     private void Control(nuint request, void* argument, string what)
     {
-        if (_descriptor < 0)
+        if (Descriptor < 0)
             throw new IOException($"The watchdog {_path} is closed.");
-        if (LibC.Ioctl(_descriptor, request, argument) != 0)
+        if (LibC.Ioctl(Descriptor, request, argument) != 0)
             throw new IOException($"The watchdog {_path} did not {what}: {LibC.Describe(Marshal.GetLastPInvokeError())}");
     }
 }

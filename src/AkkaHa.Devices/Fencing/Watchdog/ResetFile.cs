@@ -6,7 +6,10 @@ using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 
-/// <summary>Measures a host's reset with a flushed counter on the local disk, and reads that after the boot.</summary>
+/// <summary>
+/// Measures a host's reset with a flushed counter on the local disk, and reads that after the boot. A halved timeout
+/// is measured in a second file, so that the reason for it stays in the first.
+/// </summary>
 /// <param name="path">The file.</param>
 /// <param name="identity">The name that the watchdog's driver reports.</param>
 /// <param name="timeout">The timeout that it reports.</param>
@@ -26,12 +29,21 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
         "class/dmi/id/bios_release", "class/dmi/id/ec_firmware_release",
     ];
 
-    public ResetTime Read()
+    /// <summary>Whether the timeout is half of one with which the chip has counted twice.</summary>
+    public bool IsHalved => Derived() is not null;
+
+    private string HalvedPath => path + "-halved";
+
+    private WatchdogDriver Driver => WatchdogDriver.Of(identity);
+
+    public ResetTime Read() => Derived() is { } derived ? Read(HalvedPath, derived) : Read(path, derived: null);
+
+    /// <summary>The timeout to set instead of this one; null unless the chip counts twice.</summary>
+    public TimeSpan? HalvedTimeout()
     {
-        var (driver, text) = (WatchdogDriver.Of(identity), Text(path));
-        var (counted, assumed) = (ResetTime.Of(driver, timeout, Parse(text)), ResetTime.Of(driver, timeout, null));
-        // A damaged count must not shorten the wait. But it may be the only record of a reset that comes late.
-        return IsIntact(text) || counted.Value > assumed.Value ? counted : assumed;
+        var half = ResetTime.Half(timeout);
+        var countsTwice = Read(path, derived: null).CountsTwice(Driver, timeout);
+        return countsTwice && half < timeout && !With(half).Read().CountsOnce(half) ? half : null;
     }
 
     /// <summary>Counts until the reset, or until the keepalives are no longer withheld.</summary>
@@ -44,8 +56,12 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
         var earlier = Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero;
         var count = new ResetCount(TimeSpan.Zero, TimeSpan.Zero, HasSurvived: false, earlier);
         var board = Board();
-        AtomicFile.Write(path, Line(count, board) + board, FileStyle.Durable);
-        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        var target = IsHalved ? HalvedPath : path;
+        // It would rest on the measurement that is replaced now.
+        if (target == path)
+            File.Delete(HalvedPath);
+        AtomicFile.Write(target, Line(count, board) + board, FileStyle.Durable);
+        using var file = File.OpenHandle(target, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         for (var previous = HostClock.BootTime(); !count.HasSurvived; wait(Interval))
         {
             var (keepalive, now) = (lastKeepalive(), HostClock.BootTime());
@@ -57,6 +73,30 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
             RandomAccess.FlushToDisk(file);
             previous = now;
         }
+    }
+
+    private ResetFile With(TimeSpan other) => new(path, identity, other, sysfs);
+
+    private ResetTime? Derived()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        // Two timeouts have the same half.
+        foreach (var full in (TimeSpan[])[2 * (timeout - second), (2 * timeout) - second])
+        {
+            if (full > timeout && With(full).Read(path, derived: null) is var reset && reset.CountsTwice(Driver, full))
+                return reset.Halved(full);
+        }
+
+        return null;
+    }
+
+    private ResetTime Read(string file, ResetTime? derived)
+    {
+        var text = Text(file);
+        var counted = ResetTime.Of(Driver, timeout, Parse(text), derived);
+        var assumed = ResetTime.Of(Driver, timeout, null, derived);
+        // A damaged count must not shorten the wait. But it may be the only record of a reset that comes late.
+        return IsIntact(text) || counted.Value > assumed.Value ? counted : assumed;
     }
 
     private static string Line(ResetCount count, string board) => Line(
@@ -89,7 +129,7 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
     // Another driver, timeout or firmware voids a measurement.
     private string Board()
     {
-        var files = WatchdogDriver.Of(identity) == WatchdogDriver.Ipmi
+        var files = Driver == WatchdogDriver.Ipmi
             ? _firmware.Append("class/ipmi/ipmi0/device/bmc/firmware_revision")
             : _firmware;
         var versions = files.Select(file => $"{Path.GetFileName(file)}: {Text(Path.Combine(sysfs, file)).Trim()}\n");

@@ -9,6 +9,9 @@ internal enum ResetBasis
     /// <summary>A drill on this host.</summary>
     Measured,
 
+    /// <summary>A drill on this host, before the timeout was halved.</summary>
+    Derived,
+
     /// <summary>A drill outlasted the assumed time, and the host was not reset.</summary>
     NoReset,
 }
@@ -28,12 +31,33 @@ internal readonly record struct ResetTime(TimeSpan Value, ResetBasis Basis)
     // A chipset rounds each of its two periods down to ticks of 0.6 s, and the first tick may come early.
     private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1.5);
 
+    private static readonly TimeSpan ChipsetTick = TimeSpan.FromMilliseconds(600);
+
+    /// <summary>The timeout for a chip that counts twice. It is rounded up, so that no shorter stall resets.</summary>
+    public static TimeSpan Half(TimeSpan timeout) => TimeSpan.FromSeconds(((int)timeout.TotalSeconds / 2) + 1);
+
+    /// <summary>
+    /// Whether a drill has seen the reset at the second expiry. With a driver that is not expected to count twice, that
+    /// may be a fixed delay, which half the timeout would not halve.
+    /// </summary>
+    public bool CountsTwice(WatchdogDriver driver, TimeSpan timeout) =>
+        Basis == ResetBasis.Measured && driver.Factor >= 2
+        && (Value - (2 * timeout)).Duration() <= Rounding && Value > timeout + driver.Tick + Rounding;
+
+    /// <summary>Whether a drill has seen the reset well before the second expiry.</summary>
+    public bool CountsOnce(TimeSpan timeout) => Basis == ResetBasis.Measured && Value < (2 * timeout) - Rounding;
+
+    /// <summary>What this measurement of a chip that counts twice means for <see cref="Half"/> its timeout.</summary>
+    public ResetTime Halved(TimeSpan timeout) =>
+        new((2 * Half(timeout)) + Longer(Value - (2 * timeout), ChipsetTick), ResetBasis.Derived);
+
     /// <param name="driver">The watchdog's driver.</param>
     /// <param name="timeout">The timeout that it reports.</param>
     /// <param name="count">The last count with this driver, timeout and firmware; null if there is none.</param>
-    public static ResetTime Of(WatchdogDriver driver, TimeSpan timeout, ResetCount? count)
+    /// <param name="derived">What to expect without a count; null for the worst of the driver.</param>
+    public static ResetTime Of(WatchdogDriver driver, TimeSpan timeout, ResetCount? count, ResetTime? derived = null)
     {
-        var assumed = new ResetTime(driver.WorstReset(timeout), ResetBasis.Assumed);
+        var assumed = derived ?? new(driver.WorstReset(timeout), ResetBasis.Assumed);
         if (count is null)
             return assumed;
         var hasOutlasted = count.Lasted > assumed.Value;
@@ -45,7 +69,13 @@ internal readonly record struct ResetTime(TimeSpan Value, ResetBasis Basis)
         var isSound = !count.HasSurvived && count.LongestGap <= StallLimit && (EndsAt(timeout) || EndsAt(2 * timeout));
         if (!isSound && !hasOutlasted)
             return count.Earlier > TimeSpan.Zero ? new(count.Earlier, ResetBasis.Measured) : assumed;
-        var margin = count.LongestGap + driver.Tick;
-        return new(new[] { timeout, count.Lasted + margin, count.Earlier }.Max(), ResetBasis.Measured);
+        var seen = count.Lasted + count.LongestGap;
+        var latest = seen + driver.Tick;
+        // The margin allows for a reset that came early. Beyond the second expiry, a chipset errs by one tick at most.
+        if (isSound && !EndsAt(timeout))
+            latest = new[] { latest, Longer(seen, 2 * timeout) + ChipsetTick }.Min();
+        return new(new[] { timeout, latest, count.Earlier }.Max(), ResetBasis.Measured);
     }
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

@@ -30,14 +30,20 @@ internal sealed class WatchdogDevices(string sysfs = WatchdogFacts.SysfsDirector
     {
         if (device != Default || WatchdogFacts.Read(Default, sysfsDirectory: sysfs) is not { } first)
             return device;
-        var others =
-            from number in Enumerable.Range(1, MaxDevices - 1)
-            let path = FormattableString.Invariant($"{Default}{number}")
-            let facts = WatchdogFacts.Read(path, sysfsDirectory: sysfs)
-            where facts is not null
-            select (Path: path, Facts: facts);
-        return others.Prepend((Path: Default, Facts: first))
+        return Numbered().Prepend((Path: Default, Facts: first))
             .MinBy(each => (each.Facts.IsAlarmOnly, each.Facts.IsSoftware)).Path;
+    }
+
+    /// <summary>The softdog to feed beside a hardware watchdog. One that cannot be disarmed is left alone.</summary>
+    public string? SoftdogBeside(string device) => IsHardware(device)
+        ? Numbered().FirstOrDefault(each => each.Facts is { IsSoftware: true, NoWayOut: not true }).Path
+        : null;
+
+    /// <summary>Loads softdog for <see cref="SoftdogBeside"/>, if the kernel has it.</summary>
+    public async Task LoadSoftdogBesideAsync(string device, IToolRunner tools)
+    {
+        if (IsHardware(device) && !Numbered().Any(each => each.Facts.IsSoftware))
+            _ = await LoadAsync(WatchdogDriver.Softdog, tools).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="WatchdogFacts.Read" />
@@ -70,6 +76,15 @@ internal sealed class WatchdogDevices(string sysfs = WatchdogFacts.SysfsDirector
             ? $"no driver of a hardware watchdog suits it, and 'modprobe softdog' failed: {error}"
             : null;
     }
+
+    private bool IsHardware(string device) => !Watchdogs.IsEmulated(device) && Facts(device) is { IsSoftware: false };
+
+    private IEnumerable<(string Path, WatchdogFacts Facts)> Numbered() =>
+        from number in Enumerable.Range(0, MaxDevices)
+        let path = FormattableString.Invariant($"{Default}{number}")
+        let facts = WatchdogFacts.Read(path, sysfsDirectory: sysfs)
+        where facts is not null
+        select (path, facts);
 
     private static async Task<string?> LoadAsync(WatchdogDriver driver, IToolRunner tools)
     {

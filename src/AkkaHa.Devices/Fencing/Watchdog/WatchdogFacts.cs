@@ -22,6 +22,9 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     /// <summary>Whether its expiry only notifies somebody, as that of <c>mei_wdt</c> does.</summary>
     public bool IsAlarmOnly { get; init; }
 
+    /// <summary>The timeout with which it is running; null if it is stopped, or the kernel does not say.</summary>
+    public TimeSpan? RunningTimeout { get; init; }
+
     /// <summary>Why time cannot prove the node dead; null if it can.</summary>
     /// <param name="trustsSoftware">Whether the administrator accepts a software watchdog.</param>
     public string? Warning(bool trustsSoftware) =>
@@ -41,7 +44,7 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
         var misc = Path.GetFullPath(Path.Combine(sysfsDirectory, "../misc/watchdog"));
         // The IPMI driver registers the first device by itself, outside the watchdog class.
         var mayBeIpmi = Target(device) == WatchdogDevices.Default && Path.Exists(ipmi) && Path.Exists(misc);
-        identity ??= device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal)
+        identity ??= Watchdogs.IsEmulated(device)
             ? EmulatedWatchdog.Name
             : Text(directory, "identity") ?? (mayBeIpmi ? WatchdogDriver.Ipmi.Identity : null);
         if (identity == WatchdogDriver.Ipmi.Identity)
@@ -52,22 +55,37 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
             : HasMagicClose;
         bool? noWayOut = Text(directory, "nowayout") is { } flag ? flag != "0" : null;
         var stopsWhenClosed = noWayOut != true && (options & HasMagicClose) == 0;
-        return identity is null
-            ? null
-            : new(identity, noWayOut, stopsWhenClosed) { IsAlarmOnly = (options & RaisesOnlyAlarms) != 0 };
+        if (identity is null)
+            return null;
+        return new(identity, noWayOut, stopsWhenClosed)
+        {
+            IsAlarmOnly = (options & RaisesOnlyAlarms) != 0,
+            RunningTimeout = RunningTimeoutIn(directory),
+        };
     }
 
     /// <summary>
     /// The process that holds a watchdog and so blocks its use, such as systemd or Proxmox's <c>watchdog-mux</c>; null
     /// if none is visible. Does not open or arm the device.
     /// </summary>
-    public static string? HolderOf(string device)
-    {
-        var target = ResolveAlias(Target(WatchdogDevices.OfThisHost.Resolve(device)));
-        return OpenDisks.WritersOf(open => ResolveAlias(open) == target)
+    public static string? HolderOf(string device) =>
+        HoldersOf(WatchdogDevices.OfThisHost.Resolve(device))
+            .Where(id => !DeviceKeeper.IsKeeper(id))
             .Select(id => FormattableString.Invariant($"{ProcessStat.Read(id)?.Name.Trim()}, process {id}"))
             .FirstOrDefault();
+
+    /// <summary>All processes that have this very device open, keepers included.</summary>
+    public static List<int> HoldersOf(string path)
+    {
+        var target = ResolveAlias(Target(path));
+        return [.. OpenDisks.WritersOf(open => ResolveAlias(open) == target)];
     }
+
+    private static TimeSpan? RunningTimeoutIn(string directory) =>
+        Text(directory, "state") == "active"
+        && int.TryParse(Text(directory, "timeout"), CultureInfo.InvariantCulture, out var seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : null;
 
     private static string ResolveAlias(string device) => device == "/dev/watchdog" ? "/dev/watchdog0" : device;
 

@@ -32,6 +32,7 @@ internal sealed class WatchdogFeeder : IDisposable
     private readonly FeederSettings _settings;
     private readonly IWatchdog _watchdog;
     private readonly Keepalives _keepalives;
+    private readonly SoftdogBackup? _softdog;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _feeding = new();
     private readonly KnownCopies _copies;
@@ -54,11 +55,12 @@ internal sealed class WatchdogFeeder : IDisposable
     private LockFile? _lock;
     private CancellationTokenSource? _listening;
 
-    private WatchdogFeeder(FeederSettings settings, IWatchdog watchdog)
+    private WatchdogFeeder(FeederSettings settings, IWatchdog watchdog, SoftdogBackup? softdog)
     {
         _settings = settings;
         _watchdog = watchdog;
         _keepalives = new Keepalives(watchdog, Log);
+        _softdog = softdog;
         _leaseLimit = settings.LeaseLimit;
         _isReleased = settings.StartsReleased;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
@@ -91,10 +93,12 @@ internal sealed class WatchdogFeeder : IDisposable
         {
             using var feederLock = Lock(settings);
             RefuseOrphanedHold(settings);
-            ProtectFromMemoryShortage();
+            // Without the privilege, the OOM killer may kill the feeder. That resets the node, which is safe.
+            OomScore.Protect(Environment.ProcessId);
             GuestGroup.Enter("feeder", Environment.ProcessId);
-            using var watchdog = Watchdogs.Open(settings.Device, settings.Timeout);
-            using var feeder = new WatchdogFeeder(settings, watchdog);
+            using var watchdog = Watchdogs.Open(settings, Time, Log);
+            using var softdog = SoftdogBackup.Open(settings, watchdog, Time, Log);
+            using var feeder = new WatchdogFeeder(settings, watchdog, softdog);
             await feeder.ServeAsync().ConfigureAwait(false);
             return 0;
         }
@@ -127,21 +131,10 @@ internal sealed class WatchdogFeeder : IDisposable
             throw new IOException("The last feeder died while it held guests, so the watchdog will reset this host.");
     }
 
-    private static void ProtectFromMemoryShortage()
-    {
-        try
-        {
-            File.WriteAllText("/proc/self/oom_score_adj", "-1000");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Without this privilege, the OOM killer may kill the feeder. That resets the node, which is safe.
-        }
-    }
-
     private async Task ServeAsync()
     {
         _records.Mark();
+        _softdog?.FeedWhile(IsFeedBlocked, _settings.FeedInterval, _stopping.Token);
         if (!_isReleased)
             FeedOnce();
 #pragma warning disable RS0030 // Feeding must not wait for a thread of the pool, and the driver may block.
@@ -239,6 +232,7 @@ internal sealed class WatchdogFeeder : IDisposable
             if (_isReleased)
             {
                 // This loads no code, because the package may be gone.
+                _softdog?.Feed();
                 _keepalives.Send();
                 if (!_isUninstalled && !File.Exists(_settings.Socket))
                     StopListening();
@@ -307,6 +301,7 @@ internal sealed class WatchdogFeeder : IDisposable
         // Outside the lock, so that the daemon gets its answers meanwhile. Only this thread releases a hold.
         var isHeld = !HasLease() && _hold.Enforce();
         FeedDecision decision, before;
+        bool isDrill;
         lock (_feeding)
         {
             if (_stopping.IsCancellationRequested)
@@ -314,17 +309,28 @@ internal sealed class WatchdogFeeder : IDisposable
             decision = FeedDecision.Of(
                 HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos),
                 () => !_denied.AwaitsDaemon && _guests.AreGone(), isHeld);
-            if (HostClock.BootTime() < _withheldUntil)
+            isDrill = HostClock.BootTime() < _withheldUntil;
+            if (isDrill)
                 decision = new(IsFed: false, "drill");
             (before, _last) = (_last, decision);
         }
 
+        // A drill must see the hardware's own reset.
+        if (decision.IsFed || isDrill)
+            _softdog?.Feed();
         // The driver may block, and the daemon would take a missing answer for the end of its lease.
         if (decision.IsFed)
             _keepalives.Send();
         // Feed before logging, so that a hung log cannot separate the decision from the feed.
         if (decision != before)
             Log($"{(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})");
+    }
+
+    // A BMC that restarts blocks the feeding thread, and softdog must not reset a healthy host for that.
+    private bool IsFeedBlocked()
+    {
+        lock (_feeding)
+            return _keepalives.IsSending && (_isReleased || _last.StillFeeds(HasLease()));
     }
 
     private bool IsWithheld()
@@ -335,7 +341,7 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private void MeasureReset()
     {
-        if (_settings.ResetFile is not { } path || !IsWithheld() || _counter is { IsAlive: true })
+        if (_settings.ResetFileOf(_watchdog) is not { } file || !IsWithheld() || _counter is { IsAlive: true })
             return;
 #pragma warning disable RS0030 // A late write voids the measurement, so it must not wait for a thread of the pool.
         _counter = new Thread(Count) { IsBackground = true, Name = "reset" };
@@ -347,8 +353,7 @@ internal sealed class WatchdogFeeder : IDisposable
             _ = LibC.SetPriority(0, 0, Nice);
             try
             {
-                new ResetFile(path, _watchdog.Identity, _watchdog.Timeout)
-                    .Count(() => _keepalives.Last, IsWithheld, pause => _stopping.Token.WaitHandle.WaitOne(pause));
+                file.Count(() => _keepalives.Last, IsWithheld, pause => _stopping.Token.WaitHandle.WaitOne(pause));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
             {
@@ -457,10 +462,16 @@ internal sealed class WatchdogFeeder : IDisposable
             _isUninstalled = _isReleased && isFinal;
             if (_isReleased)
                 return "ok";
-            _keepalives.Disarm();
-            _stopping.Cancel();
+            Stop();
             return "ok";
         }
+    }
+
+    private void Stop()
+    {
+        _softdog?.Disarm();
+        _keepalives.Disarm();
+        _stopping.Cancel();
     }
 
     // A deadline does not do this by itself: the last one of the daemon that released the watchdog may be late.
@@ -487,8 +498,7 @@ internal sealed class WatchdogFeeder : IDisposable
                 return "refused: guests live here";
             if (!_watchdog.CanDisarm)
                 return "refused: the driver cannot be disarmed (nowayout)";
-            _keepalives.Disarm();
-            _stopping.Cancel();
+            Stop();
             return "ok";
         }
     }

@@ -19,6 +19,9 @@ internal static class OomScore
     /// <summary>Makes a process the first that is killed when memory runs out.</summary>
     public static void Sacrifice(int processId) => Set(processId, "1000");
 
+    /// <summary>Exempts a process from the OOM killer, if this one has the privilege.</summary>
+    public static void Protect(int processId) => Set(processId, "-1000");
+
     // It fails if the child has already exited.
     private static void Set(int processId, string score) =>
         BestEffort.Try(() => File.WriteAllText(ProcFs.PathOf(processId, "oom_score_adj"), score));

@@ -32,26 +32,56 @@ public sealed class BoardTests(ITestOutputHelper output) : IDisposable
     [InlineData(PciCard, "i6300ESB timer")]
     public async Task No_reset_comes_later_than_the_bound_assumes_or_a_drill_measures(string board, string driver)
     {
-        var console = await BootAsync(board);
+        var console = await BootAsync(board, BoardProgram.Drill);
 
-        double Last(string what) => Regex.Matches(console, $@"board: {what} (\d+\.\d{{3}})") is [.., var match]
-            ? double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)
-            : throw new Xunit.Sdk.XunitException($"The board never said '{what}':\n{console}");
-        var (assumed, measured, lived) = (Last("Assumed"), Last("Measured"), Last("alive") - Last("withheld"));
-        output.WriteLine($"{driver}: assumed {assumed} s, measured {measured} s, alive {lived:0.00} s into the drill");
-        Assert.Equal(2, Regex.Count(console, $"board: driver {driver}; proves"));
-        // The last keepalive came up to a second before the drill.
-        Assert.InRange(lived, BoardProgram.Timeout.TotalSeconds - 1.5, Math.Min(assumed, measured));
-        Assert.InRange(measured, BoardProgram.Timeout.TotalSeconds, lived + 3);
+        var boots = console.Split($"board: driver {driver}; proves")[1..];
+        string[] bases = driver == "iTCO_wdt" ? ["Assumed", "Derived", "Measured"] : ["Assumed", "Measured"];
+        Assert.True(boots.Length == bases.Length, console);
+        for (var boot = 0; boot < boots.Length - 1; boot++)
+        {
+            var (before, after) = (Last(boots[boot], bases[boot]), Last(boots[boot + 1], "drilled"));
+            var lived = Last(boots[boot], "alive") - Last(boots[boot], "withheld");
+            output.WriteLine($"{driver}: {bases[boot]} {before} s, measured {after} s, alive for {lived:0.00} s");
+            // The last keepalive came up to a second before the drill.
+            Assert.InRange(lived, BoardProgram.Timeout.TotalSeconds - 1.5, Math.Min(before, after));
+            Assert.InRange(after, BoardProgram.Timeout.TotalSeconds, lived + 3);
+            Assert.Equal(boot == 0, boots[boot].Contains("softdog is fed too", StringComparison.Ordinal));
+        }
+
+        Assert.InRange(Last(boots[^1], "Measured"), 0, BoardProgram.Timeout.TotalSeconds + 2);
     }
 
-    /// <summary>Runs the board through its reset, until it powers off, and returns its console.</summary>
-    private async Task<string> BootAsync(string board)
+    [Fact]
+    public async Task The_death_of_the_feeder_does_not_delay_the_reset()
+    {
+        var console = await BootAsync($"{PciCard} -no-reboot", BoardProgram.Death);
+
+        var lived = Last(console, "orphaned") - Last(console, "withheld");
+        output.WriteLine($"alive for {lived:0.00} s");
+        Assert.InRange(lived, BoardProgram.Timeout.TotalSeconds - 1.5, Last(console, "Assumed"));
+    }
+
+    [Fact]
+    public async Task Softdog_resets_a_host_whose_hardware_watchdog_does_not()
+    {
+        var console = await BootAsync($"{PciCard} -no-reboot -watchdog-action none", BoardProgram.LeaseEnd);
+
+        Assert.Contains("softdog: Initiating system reboot", console, StringComparison.Ordinal);
+        Assert.InRange(Last(console, "alive") - Last(console, "starved"), 0, BoardProgram.Timeout.TotalSeconds);
+    }
+
+    private static double Last(string console, string what) =>
+        Regex.Matches(console, $@"board: {what} (\d+\.\d{{2,}})\s") is [.., var match]
+            ? double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)
+            : throw new Xunit.Sdk.XunitException($"The board never said '{what}':\n{console}");
+
+    /// <summary>Runs the board through its resets, until it powers off, and returns its console.</summary>
+    private async Task<string> BootAsync(string board, string fault)
     {
         var modules = Directory.GetDirectories($"{Kernel}/lib/modules").Single();
         await CopyDriversAsync(modules);
         var modprobe = ToolPath.Find("modprobe")!;
-        await SoftdogGuest.MakeDiskAsync(_folder, modprobe);
+        await SoftdogGuest.MakeDiskAsync(_folder, modprobe, "/usr/bin/sh", "/usr/bin/sleep");
         var init = _folder.Write("init", $"""
             #!/busybox sh
             /busybox mkdir /disk
@@ -61,11 +91,15 @@ public sealed class BoardTests(ITestOutputHelper output) : IDisposable
             /busybox mount -t devtmpfs dev /disk/dev
             /busybox mount -t proc proc /disk/proc
             /busybox mount -t sysfs sys /disk/sys
-            export PATH={Path.GetDirectoryName(modprobe)} DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+            export PATH={Path.GetDirectoryName(modprobe)}:/usr/bin DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
             export DOTNET_EnableDiagnostics=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0
             # udev would load the chipset's bridge.
             /busybox chroot /disk {modprobe} lpc_ich
-            /busybox chroot /disk /dotnet/dotnet /app/AkkaHa.Devices.Tests.dll {BoardProgram.Command}
+            /busybox chroot /disk /dotnet/dotnet /app/AkkaHa.Devices.Tests.dll {BoardProgram.Command} {fault}
+            [ {fault} != {BoardProgram.Death} ] || for _ in $(/busybox seq 300); do
+                echo "board: orphaned $(/busybox cat /disk/proc/uptime)"
+                /busybox sleep 0.1
+            done
             /busybox poweroff -f
 
             """);
@@ -80,7 +114,7 @@ public sealed class BoardTests(ITestOutputHelper output) : IDisposable
             "-append", "console=ttyS0 quiet cryptomgr.notests mitigations=off", "-serial", $"file:{_folder["console"]}",
             "-drive", $"file={_folder["disk"]},format=raw,if=virtio,cache=unsafe",
         ];
-        var qemu = await Real.Tools.RunAsync(new("qemu-system-x86_64", arguments, TimeSpan.FromMinutes(6)));
+        var qemu = await Real.Tools.RunAsync(new("qemu-system-x86_64", arguments, TimeSpan.FromMinutes(8)));
         var console = await File.ReadAllTextAsync(_folder["console"]);
         Assert.True(qemu.Succeeded, $"{qemu.Exit} {qemu.Error}\n{console}");
         return console;

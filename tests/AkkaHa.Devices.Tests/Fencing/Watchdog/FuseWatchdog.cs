@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
@@ -26,6 +27,8 @@ internal sealed class FuseWatchdog : IAsyncDisposable
         : throw new InvalidOperationException("The FUSE watchdog does not tell its state.");
 
     public int Feeds => State.Feeds;
+
+    public List<int> Keepers => WatchdogFacts.HoldersOf(Device).FindAll(DeviceKeeper.IsKeeper);
 
     public static async Task<FuseWatchdog> StartAsync(bool canDisarm = true, string? identity = null)
     {
@@ -75,6 +78,7 @@ internal sealed class FuseWatchdog : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Keepers.ForEach(keeper => WatchedProcess.Open(keeper)?.Kill());
         await _fuse.DisposeAsync();
         Folder.Dispose();
     }

@@ -91,4 +91,13 @@ public sealed class LinuxWatchdogTests
     [InlineData(10, 10, false, false, "lease-ended")]
     public void The_watchdog_is_fed_with_a_lease_or_without_guests(long now, long deadline, bool noGuests, bool isFed, string reason) =>
         Assert.Equal(new FeedDecision(isFed, reason), FeedDecision.Of(now, deadline, () => noGuests));
+
+    [Theory]
+    [InlineData(11, false, true, true)]
+    [InlineData(11, false, false, false)]
+    [InlineData(9, true, false, true)]
+    [InlineData(9, false, true, false)]
+    public void An_old_decision_to_feed_ends_only_with_the_lease_that_it_rests_on(
+        long deadline, bool noGuests, bool hasLease, bool stillFeeds) =>
+        Assert.Equal(stillFeeds, FeedDecision.Of(10, deadline, () => noGuests).StillFeeds(hasLease));
 }

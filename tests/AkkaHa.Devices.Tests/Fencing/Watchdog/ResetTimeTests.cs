@@ -6,6 +6,7 @@ namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 public sealed class ResetTimeTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(11);
+    private static readonly TimeSpan Half = TimeSpan.FromSeconds(6);
 
     private readonly TempFolder _folder = new();
 
@@ -23,6 +24,7 @@ public sealed class ResetTimeTests : IDisposable
 
     [Theory]
     [InlineData("iTCO_wdt", 21.5, 22.6)]
+    [InlineData("iTCO_wdt", 22, 22.7)]
     [InlineData("iTCO_wdt", 10.7, 11.8)]
     [InlineData("Software Watchdog", 10.5, 11)]
     [InlineData("IPMI", 17, 18.1)]
@@ -79,12 +81,70 @@ public sealed class ResetTimeTests : IDisposable
         Assert.Equal(assumed, file.Read());
     }
 
+    [Fact]
+    public void A_chip_that_counts_twice_gets_half_the_timeout_and_is_measured_again()
+    {
+        var (full, halved) = (FileOf("iTCO_wdt", Timeout), FileOf("iTCO_wdt", Half));
+        Assert.Null(full.HalvedTimeout());
+
+        Drill(full, 21.5);
+
+        Assert.Equal(Half, full.HalvedTimeout());
+        Assert.Equal((12.6, ResetBasis.Derived), Rounded(halved.Read()));
+
+        Drill(halved, 11.9);
+
+        Assert.Equal((12.6, ResetBasis.Measured), Rounded(halved.Read()));
+        Assert.Equal(Half, full.HalvedTimeout());
+        Assert.Null(halved.HalvedTimeout());
+        // A feeder that was started earlier keeps the whole timeout.
+        Assert.InRange(full.Read().Value.TotalSeconds, 22.5, 22.6);
+    }
+
+    [Theory]
+    [InlineData("iTCO_wdt", 10.8)]
+    [InlineData("iTCO_wdt", 16)]
+    [InlineData("iTCO_wdt", 30)]
+    [InlineData("IPMI", 21.5)]
+    public void No_other_result_halves_the_timeout(string identity, double lasted)
+    {
+        Drill(FileOf(identity, Timeout), lasted);
+
+        Assert.Null(FileOf(identity, Timeout).HalvedTimeout());
+        Assert.Equal(ResetBasis.Assumed, FileOf(identity, Half).Read().Basis);
+    }
+
+    [Fact]
+    public void The_second_drill_outranks_the_first_until_that_is_repeated()
+    {
+        var (full, halved) = (FileOf("iTCO_wdt", Timeout), FileOf("iTCO_wdt", Half));
+        Drill(full, 21.5);
+
+        Drill(halved, 5.9);
+        Assert.Null(full.HalvedTimeout());
+
+        Drill(full, 21.5);
+        Assert.Equal(Half, full.HalvedTimeout());
+
+        Drill(halved, 17);
+        Assert.InRange(halved.Read().Value.TotalSeconds, 18, 19);
+    }
+
+    /// <summary>Leaves the file as a reset does that comes so many seconds after the last keepalive.</summary>
+    internal static void Drill(ResetFile file, double lasted) => Assert.Throws<OperationCanceledException>(
+        () => file.Count(
+            () => HostClock.BootTime() - TimeSpan.FromSeconds(lasted), () => true,
+            _ => throw new OperationCanceledException()));
+
+    private ResetFile FileOf(string identity, TimeSpan timeout) =>
+        new(_folder["reset"], identity, timeout, _folder.Path);
+
+    private static (double, ResetBasis) Rounded(ResetTime reset) =>
+        (Math.Round(reset.Value.TotalSeconds, 2), reset.Basis);
+
     private static ResetCount Count(double lasted) =>
         new(TimeSpan.FromSeconds(lasted), TimeSpan.FromSeconds(0.1), HasSurvived: false, TimeSpan.Zero);
 
-    private static (double, ResetBasis) Of(string identity, ResetCount? count)
-    {
-        var reset = ResetTime.Of(WatchdogDriver.Of(identity), Timeout, count);
-        return (Math.Round(reset.Value.TotalSeconds, 2), reset.Basis);
-    }
+    private static (double, ResetBasis) Of(string identity, ResetCount? count) =>
+        Rounded(ResetTime.Of(WatchdogDriver.Of(identity), Timeout, count));
 }

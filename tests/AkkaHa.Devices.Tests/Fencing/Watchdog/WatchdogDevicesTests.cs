@@ -46,6 +46,32 @@ public sealed class WatchdogDevicesTests : IDisposable, IToolRunner
         Assert.Equal("/dev/watchdog0", _devices.Resolve("/dev/watchdog0"));
     }
 
+    [Theory]
+    [InlineData("iTCO_wdt", "/dev/watchdog", "/dev/watchdog1")]
+    [InlineData("iTCO_wdt", "emulated:/lab/watchdog", null)]
+    [InlineData("softdog", "/dev/watchdog", null)]
+    public async Task Softdog_is_loaded_only_beside_a_hardware_watchdog(string loaded, string device, string? softdog)
+    {
+        _board = ["softdog"];
+        Register(loaded);
+
+        await _devices.LoadSoftdogBesideAsync(device, this);
+
+        Assert.Equal(softdog, _devices.SoftdogBeside(device));
+        Assert.Equal(softdog is null ? 1 : 2, _registered);
+        Assert.Equal(WatchdogDevices.Default, _devices.Resolve(WatchdogDevices.Default));
+    }
+
+    [Fact]
+    public void A_softdog_that_cannot_be_disarmed_is_left_alone()
+    {
+        Register("iTCO_wdt");
+        Register("softdog");
+        _root.Write("sys/class/watchdog/watchdog1/nowayout", "1");
+
+        Assert.Null(_devices.SoftdogBeside(WatchdogDevices.Default));
+    }
+
     [Fact]
     public void A_watchdog_that_only_raises_an_alarm_proves_nothing()
     {

@@ -358,9 +358,68 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     public async Task A_feeder_that_is_killed_lets_the_watchdog_fire()
     {
         await _client.EnsureRunningAsync();
+        await KillFeederAsync();
+        await _fuse.FiredAsync();
+    }
+
+    [Fact]
+    public async Task Without_a_lease_neither_the_death_of_the_feeder_nor_its_successor_feeds()
+    {
+        await StartGuestAsync();
+        _client = Client(timeoutSeconds: 5);
+        await _client.EnsureRunningAsync();
+        await StatusAsync(status => status is { IsFed: false, Reason: "lease-ended" }, "starving");
+        var feeds = _fuse.Feeds;
+
+        await KillFeederAsync();
+        await _client.EnsureRunningAsync();
+
+        await _fuse.FiredAsync();
+        Assert.Equal(feeds, _fuse.Feeds);
+    }
+
+    [Fact]
+    public async Task The_successor_of_a_killed_feeder_feeds_with_a_lease_and_can_disarm()
+    {
+        _client = Client(timeoutSeconds: 30);
+        await _client.EnsureRunningAsync();
+        await KillFeederAsync();
+        Assert.Null(WatchdogFacts.HolderOf(_fuse.Device));
+
+        await _client.EnsureRunningAsync();
+        Assert.True(await _client.SendDeadlineAsync(In(50)));
+
+        await _fuse.FedAsync(times: 2);
+        Assert.Null(await _client.UninstallAsync());
+        await _fuse.DisarmedAsync();
+    }
+
+    [Fact]
+    public async Task A_killed_keeper_is_replaced()
+    {
+        await Client(timeoutSeconds: 30).EnsureRunningAsync();
+        var first = Assert.Single(_fuse.Keepers);
+
+        await WatchedProcess.Open(first)!.KillAndWaitAsync(Real.Patience, Real.Time);
+
+        await Real.EventuallyAsync(() => _fuse.Keepers, keepers => keepers.Count == 1, "a new keeper");
+    }
+
+    [Fact]
+    public async Task The_feeder_halves_the_timeout_of_a_chip_that_has_counted_twice()
+    {
+        ResetTimeTests.Drill(new(_fuse.Folder[ResetFile.Name], "FUSE emulated", TimeSpan.FromSeconds(20)), 39.5);
+        _client = Client(timeoutSeconds: 20);
+
+        await _client.EnsureRunningAsync();
+
+        Assert.Equal(TimeSpan.FromSeconds(11), _client.ArmedTimeout);
+    }
+
+    private async Task KillFeederAsync()
+    {
         var feeder = ProcessStat.ReadAll().Single(process => !process.IsDead && IsFeeder(process.Id));
         await WatchedProcess.Open(feeder.Id)!.KillAndWaitAsync(Real.Patience, Real.Time);
-        await _fuse.FiredAsync();
     }
 
     [Fact]
