@@ -100,7 +100,7 @@ internal sealed class DeviceFactory(
         var (watchdog, directory) = (settings.Watchdog, settings.Hypervisor.RunDirectory);
         var feeder = new FeederSettings(watchdog.Device ?? "none", watchdog.Timeout, directory, directory)
         {
-            LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
+            LeaseLimit = settings.Lease.DeadlineLimit,
             Name = settings.Node.Value,
             ResetFile = watchdog.ResetFile,
         };

@@ -43,9 +43,10 @@ internal static class FreezeSetup
         var areas = Areas(settings).Select(area => area.Open(host.Time));
         return new(
             host, lease, new FreezeFile(settings.Hypervisor.RunDirectory), new(areas, host.BootTime, newId), feeder,
-            feeder is null ? null : new FeederHold(feeder, hold))
+            feeder is null ? null : new FeederHold(feeder, hold, new(DeviceFactory.FeederOf(settings), host.Time)))
         {
             FeederWritesFirst = feeder is { WritesFirst: true },
+            FeederSpares = feeder is { Spares: true },
         };
     }
 
@@ -68,6 +69,7 @@ internal static class FreezeSetup
     {
         RecordKeepers = WithoutArea(settings).Where(storage => StandIn(storage, settings) is not null)
             .ToImmutableDictionary(storage => storage.Name, storage => StandIn(storage, settings)!),
+        ClusterPorts = [.. settings.Nodes.Values.Select(node => node.Port).Distinct()],
     };
 
     /// <summary>Whether a storage heartbeat can keep the guests of a node with a watchdog running without quorum.</summary>

@@ -16,6 +16,9 @@ internal sealed record LeaseStage(
     /// <inheritdoc cref="FreezeKeeper.FeederWritesFirst" />
     public bool FeederWritesFirst { get; init; }
 
+    /// <inheritdoc cref="FreezeKeeper.FeederSpares" />
+    public bool FeederSpares { get; init; }
+
     /// <summary>Starts to enforce the lease that an earlier daemon of this boot has left.</summary>
     public LeaseGuard Guard(IVmHost vmHost, FreezeSettings freeze, LeaseTerms terms, Action<string> warn) => new(
         freeze.Boot, terms, vmHost, Lease, Feeder, Host.BootTime, Host.Time, warn,
@@ -23,12 +26,15 @@ internal sealed record LeaseStage(
         {
             Feeder = HoldFeeder,
             FeederWritesFirst = FeederWritesFirst,
+            FeederSpares = FeederSpares,
         });
 
     /// <summary>Starts the heartbeat that lets guests outlive the lease.</summary>
     public ITimer Beat(IVmHost vmHost, LeaseGuard guard)
     {
         var frozen = new FrozenGuests(guard.Freeze!, guard, vmHost, Host.BootTime);
-        return Host.Time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
+        var timer = Host.Time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
+        Heartbeat.OnNewDenial = () => timer.Change(TimeSpan.Zero, FreezeKeeper.Interval);
+        return timer;
     }
 }

@@ -43,7 +43,7 @@ internal partial class FakeVmHost : IVmHost
 
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) => Strangers;
 
-    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
+    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout, IReadOnlySet<ResourceId>? spared = null)
     {
         IsGateOpen = false;
         _guests.Clear();

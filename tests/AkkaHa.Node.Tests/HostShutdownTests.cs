@@ -214,7 +214,9 @@ public sealed class HostShutdownTests
 
         public bool OpenGate(TimeSpan until) => throw new NotSupportedException();
 
-        public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout) => throw new NotSupportedException();
+        public Task<GateClosed> CloseGateAsync(
+            string reason, TimeSpan timeout, IReadOnlySet<ResourceId>? spared = null) =>
+            throw new NotSupportedException();
 
         public Task<StartOutcome> StartAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 

@@ -118,6 +118,8 @@ internal static class Samples
     {
         HoldLimit = TimeSpan.FromMinutes(15),
         WritesFirst = true,
+        Overrun = TimeSpan.FromSeconds(32),
+        Spared = [ResourceId.Vm(102)],
     };
 
     private static readonly NodeReport _report = new(
@@ -581,6 +583,8 @@ internal static class Samples
             Storages = ["nfs"],
             AllowsHold = true,
             AllowsWritesFirst = true,
+            AllowsOverrun = true,
+            Unmanaged = [ResourceId.Vm(102)],
             Migrating = [ResourceId.Vm(100)],
         },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },

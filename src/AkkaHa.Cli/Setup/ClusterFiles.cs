@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Commands.Host;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
@@ -28,9 +27,8 @@ internal sealed class ClusterFiles(SetupFiles files)
         string ownSettings)
     {
         var address = answers.Nodes[own];
-        var settings = files.Preview(files.ClusterText(answers, bmcs), own, address);
-        if (answers.Watchdog.IsUsed)
-            answers = answers with { Timeouts = [.. StallTolerance.ForNewCluster(settings)] };
+        // Invalid answers must leave no file behind.
+        _ = files.Preview(files.ClusterText(answers, bmcs), own, address);
         files.CreateDirectories();
         var authority = Authority;
         authority.Create("AkkaHa cluster", AuthorityValidity);

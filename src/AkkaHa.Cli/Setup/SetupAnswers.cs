@@ -49,9 +49,6 @@ internal sealed record SetupAnswers
 
     public SetupWatchdog Watchdog { get; init; } = SetupWatchdog.None;
 
-    /// <summary>The timeouts that differ from the defaults, as HOCON.</summary>
-    public ImmutableList<string> Timeouts { get; init; } = [];
-
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
 
     public ImmutableList<string> AlertMail { get; init; } = [];

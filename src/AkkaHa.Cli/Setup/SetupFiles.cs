@@ -66,10 +66,6 @@ internal sealed class SetupFiles(string directory)
         foreach (var (name, address) in answers.SecondAddresses)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
         text.Append(answers.Watchdog.Acceptances("  "));
-        if (!answers.Timeouts.IsEmpty)
-            text.Append("  # A host may stall for 10 s. Shorter times speed up a failover by watchdog.\n");
-        foreach (var timeout in answers.Timeouts)
-            text.Append(CultureInfo.InvariantCulture, $"  {timeout}\n");
         if (answers.HeartbeatDisk is { } disk)
             text.Append(CultureInfo.InvariantCulture, $"  fencing.heartbeat-disk = {Quoted(disk)}\n");
         if (!answers.Storages.IsEmpty)

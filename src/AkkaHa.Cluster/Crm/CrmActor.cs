@@ -136,7 +136,8 @@ internal sealed class CrmActor : TimedActor
         {
             _view = view;
             _observer.ObserveLevels(view);
-            _observer.Update(Observed.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
+            var observed = Observed.WithMembers(view.Members, view.Unreachable, view.Absences, Now);
+            _observer.Update(observed with { ReturnedAt = view.ReturnedAt });
         });
         Receive<SettingsReloaded>(_ =>
         {
@@ -161,6 +162,7 @@ internal sealed class CrmActor : TimedActor
         Receive<StorageFenceOperations.Blocked>(m => _fencing.Storages!.OnBlocked(m.Instance));
         Receive<StorageFenceOperations.Failed>(m => _fencing.Storages!.OnFailed(m.Instance, m.Cause));
         Receive<PowerLossFound>(_power.OnPowerLoss);
+        Receive<PowerLossSuspected>(m => _observer.Update(Observed.WithReadOff(m.Node)));
         Receive<PowerProbes.AddressProbed>(_power.OnAddressProbed);
         Receive<OffHostRead>(m => _observer.Update(Observed.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
         Receive<PowerEnded>(m => _observer.Update(Observed.WithSwitched(m.Result)));
@@ -238,6 +240,7 @@ internal sealed class CrmActor : TimedActor
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
+        Context.System.EventStream.Subscribe(Self, typeof(PowerLossSuspected));
         if (_follow is not null)
             Timers.StartPeriodicTimer("follow", new FollowEffects.PollDue(), FollowEffects.PollInterval);
         ScheduleTick();
@@ -257,7 +260,7 @@ internal sealed class CrmActor : TimedActor
     private void OnTick()
     {
         _tickAt = null;
-        _observer.Observed = Observed.LookAgain(_settings(), Now);
+        _observer.OnTick();
         _log.OnTick(_view.Reachable);
         _states.AskVoters();
         _voters.OnTick();

@@ -16,7 +16,7 @@ internal sealed class CrmObserver(
 {
     /// <summary>The observations as they arrived. Setting them does not trigger a decision.</summary>
     public Observations Observed { get; set; } =
-        new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero }.LookAgain(crm.Settings, crm.Now) with
+        new Observations { Now = TimeSpan.Zero, LeadingSince = crm.Now }.LookAgain(crm.Settings, crm.Now) with
         {
             Hosts = WithConfiguredHosts(HostEvidence.None, crm.Node, fencing),
             CanaryWrites = readsCanaries ? [] : null,
@@ -32,6 +32,13 @@ internal sealed class CrmObserver(
 
     /// <summary>Whether this CRM has authority and reaches a majority of the votes.</summary>
     public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Observed.Reached) == true;
+
+    /// <summary>Notes the time in which the nodes' reports could not have arrived.</summary>
+    public void OnTick()
+    {
+        var next = Observed.LookAgain(crm.Settings, crm.Now);
+        Observed = MayDecide ? next : next with { ListeningSince = crm.Now };
+    }
 
     /// <summary>Stores new observations and triggers a decision.</summary>
     public void Update(Observations observed)

@@ -243,6 +243,8 @@ internal sealed class StatusReport(
                 return (held, NodeFacts.Known);
             if (needsProof && lost.Fence is null && LostNodes.MayBeBooting(state, lost, observed, settings()))
                 return ($"not fenced, because it may still be booting. {ifDead}", NodeFacts.NeedsConfirmation);
+            if (lost.Fence is null && LostNodes.WouldOnlyKill(state, lost, observed))
+                return ("not fenced, because it runs only guests that HA does not manage", NodeFacts.Known);
         }
 
         if (needsProof && lost.Fence is not null && StorageFences.AreOnlyFence(lost.Name, settings()))

@@ -13,6 +13,9 @@ namespace AkkaHa.Cluster.Fencing;
 internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableList<string> Devices, TimeSpan ReadAt)
     : INoSerializationVerificationNeeded;
 
+/// <summary>The same, but another node is silent too, and the devices cannot say which host they control.</summary>
+internal sealed record PowerLossSuspected(NodeName Node) : INoSerializationVerificationNeeded;
+
 /// <summary>
 /// Executes <see cref="PowerLoss"/>: reads a silent member's power, and notifies its parent if it is off. It reads only
 /// devices that can prove a node off, and switches nothing.
@@ -56,8 +59,7 @@ internal sealed class PowerLossActor : TimedActor
                 m.Round.About(Target, m.Level).Verdict,
                 PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.IsAnswering)),
             m.Level, m.Number));
-        Receive<LevelIdentified>(m =>
-            Do(_loss.Identified(_fencing.Owners.AreConfirmed(Target, _levels[m.Level], m.Uuids)), m.Level));
+        Receive<LevelIdentified>(OnIdentified);
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
     }
@@ -88,6 +90,14 @@ internal sealed class PowerLossActor : TimedActor
         var devices = PowerReader.PollAsync(uses, Stopped);
         var reading = _asksHost ? _fencing.Power.WithHostAsync(Target, devices, Stopped) : devices;
         reading.PipeTo(Self, Self, round => new LevelRead(level, number, round));
+    }
+
+    private void OnIdentified(LevelIdentified identified)
+    {
+        var isTarget = _fencing.Owners.AreConfirmed(Target, _levels[identified.Level], identified.Uuids);
+        if (!isTarget && identified.Uuids.TrueForAll(uuid => uuid is null))
+            Context.System.EventStream.Publish(new PowerLossSuspected(Target));
+        Do(_loss.Identified(isTarget), identified.Level);
     }
 
     private void Do((PowerLoss Next, PowerLossStep Step) turn, int level = 0, int number = 0)

@@ -37,7 +37,7 @@ internal sealed class FreezeActor : TimedActor
     {
         { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
         { Freeze: { Hold: { IsInPlace: true, Guests.IsEmpty: true }, SparesGuests: true } } =>
-            $"{node.Self} stops its guests without quorum: a guest in a migration cannot be held",
+            $"{node.Self} stops its guests without quorum: they cannot be held",
         { Freeze: { Hold: { IsInPlace: true } hold, SparesGuests: true } } => Describe(node, hold, now),
         { Freeze: { KeepsGuests: true, SparesGuests: true } } =>
             $"{node.Self} rides through: its guests keep running; nothing starts, moves or recovers without quorum",

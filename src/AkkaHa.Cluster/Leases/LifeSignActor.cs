@@ -19,9 +19,14 @@ internal sealed class LifeSignActor : TimedActor
 {
     private sealed record PollDue;
 
+    private sealed record LinkCheckDue;
+
     private sealed record Probed(NodeRecord Missed, bool Refuses);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // A node that returns at the very end of its grace must be noticed before the next poll.
+    private static readonly TimeSpan LinkInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly LocalNode _node;
     private readonly FenceDevices _fencing;
@@ -29,6 +34,7 @@ internal sealed class LifeSignActor : TimedActor
     private ImmutableSortedDictionary<NodeName, LifeSigns> _signs =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
     private ImmutableSortedSet<NodeName> _reached = [];
+    private TimeSpan _probedAt;
 
     public LifeSignActor(
         LocalNode node, FenceDevices fencing, IActorRef replica, IActorRef membership)
@@ -36,6 +42,7 @@ internal sealed class LifeSignActor : TimedActor
         (_node, _fencing, _replica) = (node, fencing, replica);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<PollDue>(_ => Poll());
+        Receive<LinkCheckDue>(_ => CheckLinks());
         Receive<Probed>(m => OnProbed(m.Missed, m.Refuses));
         Receive<MembershipView>(view =>
         {
@@ -66,9 +73,19 @@ internal sealed class LifeSignActor : TimedActor
     {
         if (_reached.Contains(missed.Name) || missed.Freeze is not { } terms)
             return;
+        _probedAt = Now;
+        Timers.StartSingleTimer("links", new LinkCheckDue(), LinkInterval);
         var pulse = _fencing.Heartbeat?.PulseOf(missed.Name, terms) ?? Pulse.Unknown;
         var answers = refuses || _node.IsAnswering(missed.Name);
         Report(_signs.SetItem(missed.Name, _signs.GetValueOrDefault(missed.Name).With(pulse, answers)));
+    }
+
+    private void CheckLinks()
+    {
+        foreach (var (name, signs) in _signs.Where(node => !node.Value.IsDaemonExpected && _node.IsAnswering(node.Key)))
+            Report(_signs.SetItem(name, signs.With(signs.Pulse, answers: true)));
+        if (Now - _probedAt < Interval)
+            Timers.StartSingleTimer("links", new LinkCheckDue(), LinkInterval);
     }
 
     private void Report(ImmutableSortedDictionary<NodeName, LifeSigns> signs)

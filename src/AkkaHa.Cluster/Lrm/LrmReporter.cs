@@ -53,7 +53,7 @@ internal sealed class LrmReporter(
             DeadUplinks = DeadUplinks ?? ImmutableSortedDictionary<ResourceId, string>.Empty,
             HasCheckedUplinks = DeadUplinks is not null,
             Terms = guard.Terms,
-            Freeze = guard.Freeze?.State.Proposed,
+            Freeze = guard.Freeze?.Proposal,
             IsHolding = guard.Freeze?.Hold is { IsInPlace: true },
             LeaseFreeSince = guard.LeaseFreeSince,
             ArmedAt = guard.ArmedAt,

@@ -245,9 +245,13 @@ internal sealed class MembershipObserver : TimedActor
 
     private void Publish(MembershipView view)
     {
-        _view = view;
+        var before = _view.ReturnedAt;
+        _view = view with
+        {
+            ReturnedAt = view.Reachable.ToImmutableSortedDictionary(n => n, n => before.GetValueOrDefault(n, Now)),
+        };
         foreach (var subscriber in _subscribers)
-            subscriber.Tell(view);
+            subscriber.Tell(_view);
     }
 
     private void RecordUnreachable(NodeName name)

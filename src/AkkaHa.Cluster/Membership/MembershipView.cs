@@ -28,6 +28,10 @@ internal sealed record MembershipView(
     internal ImmutableSortedDictionary<NodeName, FeatureLevel> Levels { get; init; } =
         ImmutableSortedDictionary<NodeName, FeatureLevel>.Empty;
 
+    /// <summary>Since when this node has reached each of <see cref="Reachable"/>, on the monotonic clock.</summary>
+    internal ImmutableSortedDictionary<NodeName, TimeSpan> ReturnedAt { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+
     /// <summary>The members that this node can reach.</summary>
     public ImmutableSortedSet<NodeName> Reachable => Members.Except(Unreachable);
 

@@ -50,6 +50,9 @@ internal sealed record HostEvidence
     /// </summary>
     public ImmutableDictionary<ResourceId, TimeSpan> WriterGoneAt { get; private init; } = [];
 
+    /// <summary>The hosts whose last report named guests that HA does not manage.</summary>
+    public ImmutableSortedSet<NodeName> WithUnmanagedGuests { get; private init; } = [];
+
     public HostEvidence WithPower(NodeName host, HostReading reading) =>
         this with { Power = Power.SetItem(host, reading) };
 
@@ -69,6 +72,8 @@ internal sealed record HostEvidence
                 (writers, goneAt) = (writers.Remove(key), goneAt.SetItem(id, now));
         }
 
-        return this with { Writers = writers, WriterGoneAt = goneAt };
+        var host = report.Session.Node;
+        var unmanaged = report.Foreign.Guests > 0 ? WithUnmanagedGuests.Add(host) : WithUnmanagedGuests.Remove(host);
+        return this with { Writers = writers, WriterGoneAt = goneAt, WithUnmanagedGuests = unmanaged };
     }
 }

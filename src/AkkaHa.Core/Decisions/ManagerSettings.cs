@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -24,13 +25,16 @@ internal sealed record ManagerSettings(TimeSpan RejoinGrace)
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a node that may have power can be silent before it is declared lost.</summary>
-    public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(15);
+    public TimeSpan SilentGrace { get; init; }
+
+    /// <summary>The settings from which a node's self-fence bound follows.</summary>
+    public LeaseSettings Lease { get; init; } = LeaseSettings.Default;
 
     /// <summary>The same if only its daemon is down, or if the cluster has just regained quorum.</summary>
     public TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a node has been silent when the failure detector reports it.</summary>
-    public TimeSpan DetectionTime { get; init; } = TimeSpan.FromSeconds(2.5);
+    /// <summary>The least time for which a node has been silent when the failure detector reports it.</summary>
+    public TimeSpan DetectionTime { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether a node that is known to be alive is fenced when its grace has passed.</summary>
     public bool FencesIsolatedNodes { get; init; } = true;

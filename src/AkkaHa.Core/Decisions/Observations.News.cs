@@ -36,6 +36,7 @@ internal sealed partial record Observations
         Newest = ImmutableSortedDictionary<NodeName, long>.Empty,
         LastReportAt = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
         TickedAt = TimeSpan.Zero,
+        ListeningSince = TimeSpan.Zero,
     };
 
     /// <summary>How long ago a node last reported; null if it never has to this CRM.</summary>
@@ -52,6 +53,7 @@ internal sealed partial record Observations
             Absences = absences,
             Latecomers = Members.IsEmpty ? [] : Latecomers.Union(members.Where(HasNeverSeen)).Intersect(members),
             WithoutPower = WithoutPower.Except(members),
+            ReadOff = ReadOff.Except(members),
             Panicked = Panicked.Except(members.Except(unreachable)),
             Reports = Reports.RemoveRange(Reports.Keys.Where(n => !members.Contains(n))),
             // A node that has just joined gets the full time to answer.
@@ -73,7 +75,8 @@ internal sealed partial record Observations
         this with { LeadingSince = now, SilentBefore = SilentBefore.Clear(), ReachedSince = From(ReachedSince, now) };
 
     /// <summary>Drops the results of fence devices, which may be stale by the time this CRM leads again.</summary>
-    public Observations Deposed() => this with { Proofs = [], Switched = [], WithoutPower = [], Panicked = [] };
+    public Observations Deposed() =>
+        this with { Proofs = [], Switched = [], WithoutPower = [], ReadOff = [], Panicked = [] };
 
     /// <summary>Records a node's report, unless a newer report or session is already known.</summary>
     /// <param name="report">The report.</param>
@@ -112,6 +115,9 @@ internal sealed partial record Observations
         Members.Contains(node) || answers || (Absences.TryGetValue(node, out var absence) && absence.Since > askedAt)
             ? this
             : this with { WithoutPower = WithoutPower.Add(node) };
+
+    public Observations WithReadOff(NodeName node) =>
+        Members.Contains(node) || ReadOff.Contains(node) ? this : this with { ReadOff = ReadOff.Add(node) };
 
     /// <summary>A host's power was read, or it was proven off.</summary>
     public Observations WithOffHost(NodeName node, long asOf, string? onBy, TimeSpan now) =>

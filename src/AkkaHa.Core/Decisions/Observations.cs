@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -23,6 +24,13 @@ internal sealed partial record Observations
 
     /// <summary>When this CRM began to lead.</summary>
     public required TimeSpan LeadingSince { get; init; }
+
+    /// <summary>When this CRM last could not have heard a report, because it had no majority.</summary>
+    public TimeSpan ListeningSince { get; init; }
+
+    /// <summary>Since when this CRM's node has reached each member without a break, also before the election.</summary>
+    public ImmutableSortedDictionary<NodeName, TimeSpan> ReturnedAt { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
     /// <summary>When this CRM last armed the cluster, on the monotonic clock; null if it never has.</summary>
     public TimeSpan? ArmedAt { get; init; }
@@ -80,6 +88,9 @@ internal sealed partial record Observations
 
     /// <summary>The non-members whose fence devices have read off since they dropped out.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
+
+    /// <summary>The non-members whose devices read off, but may control another silent host.</summary>
+    internal ImmutableSortedSet<NodeName> ReadOff { get; init; } = [];
 
     /// <summary>The silent nodes whose BMCs have logged a kernel panic during their admitted boots.</summary>
     internal ImmutableSortedSet<NodeName> Panicked { get; init; } = [];
@@ -156,9 +167,16 @@ internal sealed partial record Observations
     /// <summary>Whether a node has not been a member since this CRM's node joined, as after a site power cut.</summary>
     public bool HasNeverSeen(NodeName node) => !Members.Contains(node) && !Absences.ContainsKey(node);
 
-    /// <summary>Whether a member's LRM has not reported for this long while this CRM was leading.</summary>
+    /// <summary>Whether a member's LRM has not reported for this long while this CRM could have heard it.</summary>
     public bool IsSilent(NodeName node, TimeSpan limit) =>
-        HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;
+        HeardAt.TryGetValue(node, out var at) && Now - at >= limit
+        && Now - LeadingSince >= limit && Now - ListeningSince >= limit;
+
+    /// <summary>Since when this CRM's node has reached a majority of these voters without a break.</summary>
+    public TimeSpan QuorateSince(Configuration? voters) => voters is null
+        ? TimeSpan.Zero
+        : ReturnedAt.Where(member => voters.Voters.ContainsKey(member.Key)).Select(member => member.Value).Order()
+            .ElementAtOrDefault(voters.Majority - 1);
 
     // The source of a migration exits within seconds. The rest allows for a CRM take-over meanwhile.
     private static readonly TimeSpan ManualMigrationWindow = TimeSpan.FromSeconds(30);

@@ -62,6 +62,10 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
             .ToImmutableDictionary(key => key, key => Durable.GetValueOrDefault(key, now)),
     };
 
+    /// <summary>Whether a denial is not durable here yet, or no read has followed that.</summary>
+    public bool IsBehind(CommittedDenials denials) =>
+        denials.Nodes.Any(denial => !(ReadAt > DurableSince(denial.Key, denial.Value)));
+
     public TimeSpan? DurableSince(NodeName node, Denial denial) =>
         Durable.TryGetValue((node, denial.KnownSince), out var since) ? since : null;
 

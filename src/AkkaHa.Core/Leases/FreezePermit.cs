@@ -28,10 +28,24 @@ internal sealed record FreezePermit(
     /// <summary>The guests that are in a migration. They are not held, because they have a second copy.</summary>
     internal ImmutableSortedSet<ResourceId> Migrating { get; init; } = [];
 
+    /// <summary>Whether all nodes understand <see cref="FreezeTerms.Overrun"/>.</summary>
+    internal bool AllowsOverrun { get; init; }
+
+    /// <summary>Those of the guests that HA starts nowhere, so that the next terms may spare them.</summary>
+    internal ImmutableSortedSet<ResourceId> Unmanaged { get; init; } = [];
+
     /// <summary>Whether the other permit differs at most in its position.</summary>
-    public bool SaysTheSameAs(FreezePermit other) =>
-        this with { AsOf = other.AsOf, Guests = other.Guests, Storages = other.Storages, Migrating = other.Migrating }
-            == other
-        && Guests.SequenceEqual(other.Guests) && Storages.SequenceEqual(other.Storages)
-        && Migrating.SequenceEqual(other.Migrating);
+    public bool SaysTheSameAs(FreezePermit other)
+    {
+        var withItsLists = this with
+        {
+            AsOf = other.AsOf,
+            Guests = other.Guests,
+            Storages = other.Storages,
+            Migrating = other.Migrating,
+            Unmanaged = other.Unmanaged,
+        };
+        return withItsLists == other && Guests.SequenceEqual(other.Guests) && Storages.SequenceEqual(other.Storages)
+            && Migrating.SequenceEqual(other.Migrating) && Unmanaged.SequenceEqual(other.Unmanaged);
+    }
 }

@@ -22,6 +22,14 @@ internal sealed record FreezeState(FreezeTerms Proposed)
     /// <summary>Whether guests that may no longer run are held instead of killed.</summary>
     internal bool MayHold => DeniedAsOf is null && Permit is { Terms.Holds: true } && Proposed.Holds;
 
+    /// <summary>How long the guests may run after their lease and its extension have ended.</summary>
+    internal TimeSpan Overrun => DeniedAsOf is null && Permit is not null
+        ? new[] { Proposed.Overrun, Permit.Terms.Overrun }.Min()
+        : TimeSpan.Zero;
+
+    /// <summary>The guests that are left alone, even after a denial.</summary>
+    internal ImmutableSortedSet<ResourceId> Spared => Permit?.Terms.Spared.Intersect(Proposed.Spared) ?? [];
+
     /// <summary>The highest <see cref="State.ClusterState.GapEpoch"/> that a voter has reported.</summary>
     internal long GapEpoch { get; init; }
 

@@ -73,8 +73,9 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         var self = Roster?.Self ?? new VoterIdentity(Node, Guid.Empty, 0);
         if (WhyUnknown(question) is { } whyUnknown)
             return new BoundAnswer(self, question, null, whyUnknown);
-        var terms = Roster!.Nodes[question.Boot.Node].Terms;
-        var longestTtl = terms.NodeTtl > settings.NodeTtl ? terms.NodeTtl : settings.NodeTtl;
+        var entry = Roster!.Nodes[question.Boot.Node];
+        var terms = entry.Terms.With(entry.Freeze);
+        var longestTtl = entry.Terms.NodeTtl > settings.NodeTtl ? entry.Terms.NodeTtl : settings.NodeTtl;
         var lease = Remaining(question.Boot, longestTtl * (1 + settings.Drift), now);
         return CannotCount(question, terms, settings) is { } reason
             ? new BoundAnswer(self, question, null, reason) { LeaseLeft = lease }

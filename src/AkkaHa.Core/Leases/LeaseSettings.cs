@@ -31,6 +31,12 @@ internal sealed record LeaseSettings(
     /// <inheritdoc cref="FreezeTerms.HoldLimit" />
     internal TimeSpan HoldLimit { get; init; }
 
+    /// <summary>The <see cref="FreezeTerms.Overrun"/> of a node that cannot hold all its guests.</summary>
+    internal TimeSpan Overrun { get; init; }
+
+    /// <summary>How far ahead a feeder accepts a deadline. It leaves one more lease for delays.</summary>
+    internal TimeSpan DeadlineLimit => (2 * NodeTtl) + Overrun;
+
     /// <summary>
     /// The self-fence bound: this long after a voter's last grant, an armed boot on these terms is dead. The watchdog
     /// timeout counts twice: the feeder may see a valid lease, stall for almost a whole timeout, and then feed once

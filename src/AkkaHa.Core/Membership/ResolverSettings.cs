@@ -31,9 +31,9 @@ internal sealed record ResolverSettings(TimeSpan StableAfter, TimeSpan ReportTtl
     /// </summary>
     internal TimeSpan JoinGrace { get; init; }
 
-    /// <summary>At most 30 s: until a hung member is downed, no other node can take over as the CRM.</summary>
+    /// <summary>At most 15 s: until a hung member is downed, no other node can take over as the CRM.</summary>
     internal static TimeSpan JoinGraceFor(TimeSpan silentGrace) =>
-        TimeSpan.FromSeconds(Math.Min(silentGrace.TotalSeconds, 30));
+        TimeSpan.FromSeconds(Math.Min(silentGrace.TotalSeconds, 15));
 
     /// <summary>Derives the settings from the two values that operators configure.</summary>
     /// <param name="stableAfter">How long a link must be stable.</param>

@@ -121,5 +121,7 @@ internal static class ServiceSilence
     /// before that.
     /// </summary>
     /// <param name="freezeTolerance">How long a node may be suspended without being treated as dead.</param>
-    public static TimeSpan LostAfter(TimeSpan freezeTolerance) => 1.5 * LimitOf(freezeTolerance);
+    /// <param name="silentGrace">How long any node may be silent.</param>
+    public static TimeSpan LostAfter(TimeSpan freezeTolerance, TimeSpan silentGrace) =>
+        new[] { 1.5 * LimitOf(freezeTolerance), silentGrace }.Max();
 }

@@ -14,6 +14,7 @@ internal static class RequiredLevels
 {
     public static FeatureLevel Of(LogCommand command) => command switch
     {
+        SetFreezeTerms { Terms: { Overrun.Ticks: > 0 } or { Spared.IsEmpty: false } } => FeatureLevel.Release07,
         NoteDisks or NoteSavedMemory or ReleaseGuest { WasDoubted: true } => FeatureLevel.Release06,
 
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,

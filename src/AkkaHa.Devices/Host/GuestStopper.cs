@@ -34,7 +34,8 @@ internal sealed class GuestStopper(
         return killed;
     }
 
-    public async Task<GateClosed> KillAllAsync(HostGate gate, string reason, TimeSpan timeout)
+    public async Task<GateClosed> KillAllAsync(
+        HostGate gate, string reason, TimeSpan timeout, IReadOnlySet<ResourceId> spared)
     {
         var started = time.GetTimestamp();
         var killed = new SortedSet<string>(StringComparer.Ordinal);
@@ -43,15 +44,16 @@ internal sealed class GuestStopper(
             var listing = lister.ListAsync(CancellationToken.None);
             // A QEMU that waits for its storage answers no query, and the watchdog would fire before that times out.
             if (!await listing.IsCompletedWithinAsync(ListTimeout, time).ConfigureAwait(false))
-                killed.UnionWith(await KillUnlistedAsync().ConfigureAwait(false));
-            var guests = await listing.ConfigureAwait(false);
+                killed.UnionWith(await KillUnlistedAsync(spared).ConfigureAwait(false));
+            var guests = (await listing.ConfigureAwait(false))
+                .Where(guest => guest.Id is not { } id || !spared.Contains(id)).ToList();
             // A record may outlive its guest, as after a power cut. Such a guest's disks need no check.
             killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
                 .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
             var starting = gate.Starting();
             var haveExited = guests.Count == 0 && starting.Length == 0;
-            if (haveExited && catalog.Disks.AreWritesOver(catalog.Fingerprints()))
+            if (haveExited && catalog.Disks.AreWritesOver(catalog.Fingerprints(guest => !spared.Contains(guest.Id))))
                 return new GateClosed(
                     true,
                     [.. killed],
@@ -78,10 +80,10 @@ internal sealed class GuestStopper(
     }
 
     /// <summary>Kills the guests that the process table shows, and returns their names.</summary>
-    private async Task<IEnumerable<string>> KillUnlistedAsync()
+    private async Task<IEnumerable<string>> KillUnlistedAsync(IReadOnlySet<ResourceId> spared)
     {
-        var ids = catalog.Copies.Scan().Where(copy => !copy.Guest.IsRemoved).Select(copy => copy.Guest.Id).Distinct()
-            .ToList();
+        var ids = catalog.Copies.Scan().Where(copy => !copy.Guest.IsRemoved).Select(copy => copy.Guest.Id)
+            .Except(spared).ToList();
         var outcomes = await Task.WhenAll(ids.Select(id => KillAsync(id, CancellationToken.None)))
             .ConfigureAwait(false);
         return ids.Where((_, index) => outcomes[index].Verdict != StopVerdict.NotRunning).Select(VmDefinition.NameOf);

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -155,10 +156,11 @@ internal sealed class VmHost
     public bool OpenGate(TimeSpan until) => _gate.Open(until);
 
     /// <inheritdoc />
-    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
+    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout, IReadOnlySet<ResourceId>? spared = null)
     {
         _gateReason = reason;
-        return _gate.CloseAsync(() => _stopper.KillAllAsync(_gate, reason, timeout));
+        return _gate.CloseAsync(
+            () => _stopper.KillAllAsync(_gate, reason, timeout, spared ?? FrozenSet<ResourceId>.Empty));
     }
 
     /// <inheritdoc />

@@ -11,14 +11,13 @@ internal static class LiveGuests
     /// Read errors are thrown.
     /// </summary>
     public static bool AnyIn(string runDirectory, params string[] drivers) =>
-        AnyIn(runDirectory, FrozenSet<int>.Empty, drivers);
+        AnyProcessIn(runDirectory, FrozenSet<int>.Empty, drivers) || GuestRecords.HasAny(runDirectory);
 
-    /// <summary>The same, apart from some processes.</summary>
-    public static bool AnyIn(string runDirectory, IReadOnlySet<int> except, string[] drivers) =>
+    /// <summary>The same, apart from some processes and from the guests that only a record shows.</summary>
+    public static bool AnyProcessIn(string runDirectory, IReadOnlySet<int> except, string[] drivers) =>
         new PendingStarts(runDirectory).List().Count > 0
         || HostInventory.GuestsIn(runDirectory, except).Count > 0
-        || Platforms.AnyGuestIn(runDirectory, drivers, except)
-        || GuestRecords.HasAny(runDirectory);
+        || Platforms.AnyGuestIn(runDirectory, drivers, except);
 
     /// <summary>
     /// Whether no write of an exited guest can still reach a disk. Drops pending writes where possible.

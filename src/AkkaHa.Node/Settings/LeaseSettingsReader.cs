@@ -23,6 +23,7 @@ internal static class LeaseSettingsReader
         return lease with
         {
             RestartTtl = restart > lease.NodeTtl ? restart : lease.NodeTtl,
+            Overrun = TimeBudget.Overrun(ttl, timing),
             Freezes = section.Choice("on-quorum-loss", "freeze", "stop") == "freeze",
             HoldLimit = section.IsOff("hold")
                 ? TimeSpan.Zero

@@ -149,8 +149,11 @@ internal sealed record TimingSettings(
     /// <summary>How long after its own host's boot a CRM waits for nodes that it has not seen yet.</summary>
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long a node that may have power can be silent before it is declared lost.</summary>
-    public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(15);
+    /// <summary>
+    /// How long a node that may have power can be silent before it is declared lost. The default costs a site with
+    /// watchdogs no time, and outlasts the 30 s for which spanning tree blocks a port.
+    /// </summary>
+    public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(35);
 
     internal bool IsRejoinGraceExplicit { get; init; }
 

@@ -4,6 +4,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
@@ -67,7 +68,8 @@ internal static class SettingsReader
             .ToImmutableSortedDictionary(d => d.Name, d => d);
         var tls = TlsSettingsReader.Read(root.Child("tls"));
         var (akka, warnings) = AkkaSettingsReader.Read(own.Value);
-        var timing = Timing(root.Child("timing"));
+        var hypervisor = Hypervisor(root.Child("hypervisor"), plugins);
+        var timing = Timing(root.Child("timing"), hypervisor.Types.Select(plugins.Driver));
         var settings = new NodeSettings
         {
             Node = name,
@@ -82,7 +84,7 @@ internal static class SettingsReader
             Maintenance = MaintenanceSettingsReader.Read(root.Child("maintenance")),
             Rehearsal = RehearsalSettingsReader.Read(root.Child("rehearsal")),
             GuestMemoryMib = GuestMemoryMib(host),
-            Hypervisor = Hypervisor(root.Child("hypervisor"), plugins),
+            Hypervisor = hypervisor,
             Plugins = plugins,
             Storages = StorageSettingsReader.Storages(root, [.. nodes.Keys]),
             HealthCommands = HealthCommands(root.Child("health")),
@@ -318,7 +320,7 @@ internal static class SettingsReader
         section.Duration("delay", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
         section.Duration("cooldown", TimeSpan.FromSeconds(10), TimeSpan.FromDays(30)));
 
-    private static TimingSettings Timing(Section section)
+    private static TimingSettings Timing(Section section, IEnumerable<DriverType> drivers)
     {
         TimeSpan Of(string key, int minMilliseconds) => section.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), Hour);
         TimeSpan? Explicit(string key) => section.DurationOrAuto(key, TimeSpan.FromMilliseconds(100), Hour);
@@ -329,8 +331,7 @@ internal static class SettingsReader
             Of("gossip-interval", 50),
             rejoin ?? TimeSpan.FromSeconds(10), Of("authority-ttl", 100), stop ?? GuestTimeouts.Shutdown(memoryMib: 0),
             Of("quorum-timeout", 1000));
-        // Explicit detection times determine when a silent node is fenced, so no grace is added by default.
-        var grace = pause is null && stable is null ? timing.SilentGrace : TimeSpan.Zero;
+        var grace = drivers.Select(driver => driver.SilentGrace).Append(timing.SilentGrace).Max();
         var tolerance = section.DurationOrAuto("freeze-tolerance", TimeSpan.Zero, Hour);
         return timing with
         {

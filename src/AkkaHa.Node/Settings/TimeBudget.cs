@@ -17,12 +17,20 @@ internal static class TimeBudget
     /// <summary>The stall that a lease and a watchdog outlast by default: about what Proxmox's HA tolerates.</summary>
     public static readonly TimeSpan DefaultStall = TimeSpan.FromSeconds(10);
 
+    // The last lease was requested before the gap began, and the next needs new connections after it.
+    private static readonly TimeSpan LeaseReturnTime = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LongestFeedInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The default lease duration, which tolerates a stall or two lost renewals.</summary>
     public static TimeSpan NodeTtl(TimeSpan renew, TimeSpan roundTimeout, TimingSettings timing) =>
         Longer((3 * renew) + roundTimeout, Stall(timing) + renew + roundTimeout);
+
+    /// <summary>By how much guests must outlive a lease, so that their node can return and rejoin.</summary>
+    public static TimeSpan Overrun(TimeSpan nodeTtl, TimingSettings timing) => timing.SilentGrace == TimeSpan.Zero
+        ? TimeSpan.Zero
+        : Longer(TimeSpan.Zero, timing.SilentGrace + LeaseReturnTime - nodeTtl);
 
     /// <summary>The default watchdog timeout, in whole seconds.</summary>
     public static TimeSpan WatchdogTimeout(TimingSettings timing) => timing.IsFreezeToleranceAuto

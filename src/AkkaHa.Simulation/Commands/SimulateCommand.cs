@@ -188,6 +188,7 @@ internal static class SimulateCommand
             HasLastFailures = true,
             HasReplicas = true,
             HasQuietDays = true,
+            HasGapDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

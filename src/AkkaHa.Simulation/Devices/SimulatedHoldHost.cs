@@ -28,8 +28,10 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
     private SimulatedWorld World => machine.World;
 
     public static bool CanHold(Machine machine, Guest guest) =>
-        guest is { IsExiting: false, IsForgotten: false }
-        && !machine.World.Settings.StartsByCommand && !machine.World.Settings.Unholdable.Contains(guest.Id);
+        guest is { IsExiting: false, IsForgotten: false } && IsHoldable(machine, guest);
+
+    public static bool IsHoldable(Machine machine, Guest guest) =>
+        !machine.World.Settings.StartsByCommand && !machine.World.Settings.Unholdable.Contains(guest.Id);
 
     public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted, IReadOnlySet<ResourceId> migrating)
     {
@@ -39,7 +41,7 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
         return [.. _chosen.Select(guest => guest.Id)];
     }
 
-    public void FreezeMigrating() => _withWritesInFlight.AddRange(_migrating.Where(LeavesWrites));
+    public void FreezeUnheld() => _withWritesInFlight.AddRange(_migrating.Where(LeavesWrites));
 
     public void Hold()
     {
@@ -55,15 +57,20 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
         Verify();
     }
 
+    // A simulated guest's exit does not wait for its storage.
+    public void Seal(IReadOnlyList<int> clusterPorts)
+    {
+    }
+
     public void Verify()
     {
         if (IsFilterBroken)
             throw new IOException("the packet filter is not in place");
     }
 
-    public bool IsAllElseGone() => machine.Guests.Values.All(guest => guest.IsHeld);
+    public bool IsAllElseGone() => machine.FencedGuests.All(guest => guest.IsHeld);
 
-    public bool IsEmpty() => machine.Guests.Count == 0 && _withWritesInFlight.Count == 0;
+    public bool IsEmpty() => !machine.FencedGuests.Any() && _withWritesInFlight.Count == 0;
 
     public bool HasLeftWrites(ResourceId id) => _withWritesInFlight.Exists(guest => guest.Id == id && !IsAlive(guest));
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.Watchdog;
@@ -38,6 +39,9 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
 
     /// <summary>Whether it expires without resetting the machine.</summary>
     public bool IsBroken { get; set; }
+
+    public bool CanHoldAll(IReadOnlySet<ResourceId> guests) => machine.Guests.Values
+        .All(guest => !guests.Contains(guest.Id) || SimulatedHoldHost.IsHoldable(machine, guest));
 
     public Task ReportAsync(TimeSpan leaseUntil)
     {

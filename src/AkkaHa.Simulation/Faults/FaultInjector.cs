@@ -31,6 +31,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         world.Trace.Add("FAULT", fault.ToString());
         Injected[fault.Kind] = Injected.GetValueOrDefault(fault.Kind) + 1;
         world.Oracles.Availability.Disturbed(fault.Kind);
+        world.Oracles.Regret?.GapBegins(TimeSpan.FromSeconds(fault.LastsSeconds));
         var end = Begin(fault);
         world.Loop.After(TimeSpan.FromSeconds(fault.LastsSeconds), () =>
         {

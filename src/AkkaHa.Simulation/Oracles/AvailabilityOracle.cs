@@ -143,7 +143,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     private bool WasJustExcused(Machine machine) =>
         world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
 
-    private bool CouldHoldAll(Machine machine) => machine.Guests.Values.All(guest => CouldHold(machine, guest));
+    private bool CouldHoldAll(Machine machine) => machine.FencedGuests.All(guest => CouldHold(machine, guest));
 
     private bool CouldHold(Machine machine, Guest guest) =>
         !CannotHold(machine) && world.Elapsed - _cannotHoldAt.GetValueOrDefault(machine.Name) >= HoldAftermath

@@ -69,6 +69,9 @@ internal sealed class OracleBoard
     /// <summary>Null unless the run has only routine work.</summary>
     public QuietDayOracle? QuietDay { get; set; }
 
+    /// <summary>Null unless the run's only faults are network gaps.</summary>
+    public RegretOracle? Regret { get; set; }
+
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }
@@ -105,6 +108,13 @@ internal sealed class OracleBoard
         _mayRun.Runs(machine, guest);
         Data.Runs(machine, guest);
         Outages.Runs(guest.Id);
+        Regret?.Runs(machine, guest);
+    }
+
+    public void GuestKilled(Machine machine, Guest guest, string how)
+    {
+        QuietDay?.Killed(machine, guest, how);
+        Regret?.Killed(machine, guest, how);
     }
 
     public void GuestExits(Machine machine, Guest guest)
@@ -156,7 +166,11 @@ internal sealed class OracleBoard
     }
 
     /// <summary>Called after each step, because some rules are broken by inaction.</summary>
-    public void Stepped() => _selfFence.Poll();
+    public void Stepped()
+    {
+        _selfFence.Poll();
+        Regret?.Poll();
+    }
 
     public void Durable(Machine machine, object journalled)
     {
@@ -194,6 +208,7 @@ internal sealed class OracleBoard
         OnCommitted?.Invoke(entry);
         Stops.Committed(entry.Command);
         QuietDay?.Committed(entry.Command);
+        Regret?.Committed(entry.Command);
         if (entry.Command is LoseNode loss)
             Availability.Lost(loss);
         if (entry.Command is MoveResource move)

@@ -21,6 +21,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     private readonly Dictionary<NodeName, TimeSpan> _excusedUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _withEarlierVotersUntil = [];
     private readonly HashSet<Boot> _freezing = [];
+    private readonly Dictionary<Boot, TimeSpan> _lostOverruns = [];
     private HashSet<(NodeName From, NodeName To)> _open = [];
     private List<NodeName> _voters = [];
     private TimeSpan _nextPoll;
@@ -53,13 +54,13 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
                 _excusedUntil[machine.Name] = world.Elapsed;
             var settings = world.Configuration.SettingsOf(machine.Name);
             // The timeout counts twice, because many drivers reset only on the second expiry.
-            var bound = settings.Lease.NodeTtl + (2 * settings.Watchdog.Timeout) + Margin;
+            var bound = settings.Lease.NodeTtl + OverrunOf(machine) + (2 * settings.Watchdog.Timeout) + Margin;
             var alone = world.Elapsed - LastWithMajority(machine.Name);
             // A guest that was just started manually is killed only once the node finds it.
             bool IsOverdue(Guest g) =>
                 g is { IsExiting: false, IsHeld: false } && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound);
             if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound
-                && machine.Guests.Values.Any(IsOverdue))
+                && machine.FencedGuests.Any(IsOverdue))
             {
                 board.Violated("S2", FormattableString.Invariant(
                     $"{machine.Name} runs {string.Join(", ", machine.Guests.Keys)}, {alone.TotalSeconds:0.0} s after a majority of the votes could last renew its lease."));
@@ -80,6 +81,16 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         var reachesStorage = machine.Storage == StorageState.Healthy
             || (world.Settings.HasSecondStorage && machine.SecondStorage == StorageState.Healthy);
         return _freezing.Contains(machine.Boot) && (!machine.Watchdog.IsArmed || reachesStorage);
+    }
+
+    private TimeSpan OverrunOf(Machine machine)
+    {
+        var node = board.State.Nodes.GetValueOrDefault(machine.Name);
+        var overrun = node?.Admitted == machine.Boot ? node.Freeze?.Overrun ?? TimeSpan.Zero : TimeSpan.Zero;
+        if (overrun > TimeSpan.Zero)
+            _lostOverruns[machine.Boot] = overrun;
+        // A restore can take committed terms out of the log again.
+        return board.State.GapEpoch > 0 ? _lostOverruns.GetValueOrDefault(machine.Boot) : overrun;
     }
 
     /// <summary>

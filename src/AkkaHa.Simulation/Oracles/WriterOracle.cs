@@ -97,7 +97,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         world.Trace.Add("log", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind})");
         // A boot may outlive a proof by the bound or by its own report, provided that it runs no guests.
         var mustBeOver = proof.Kind is not (ProofKind.Bound or ProofKind.EmptyBoot);
-        var runsGuests = machine.Guests.Values.Any(g => g.Boot == proof.Boot && g.Executes);
+        var runsGuests = machine.Guests.Values.Any(
+            g => g.Boot == proof.Boot && g.Executes && !board.State.Nodes[machine.Name].Spares(g.Id));
         if (machine.IsOn && ((machine.Boot == proof.Boot && mustBeOver) || runsGuests))
         {
             board.Violated("S3", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind}), but that boot is alive and runs "

@@ -100,6 +100,7 @@ public sealed class Run
         foreach (var (machine, skew) in _world.Machines.Values.Zip(plan.ClockSkewSeconds))
             machine.SetClockSkew(TimeSpan.FromSeconds(skew));
         _world.Oracles.QuietDay = plan.IsQuietDay ? new QuietDayOracle(_world.Oracles, _world) : null;
+        _world.Oracles.Regret = plan.HasOnlyGaps ? new RegretOracle(_world.Oracles, _world) : null;
         _faults = new FaultInjector(_world);
         _operator = new OperatorClient(_world);
         _manual = new ManualOperations(_world, _operator, _faults);

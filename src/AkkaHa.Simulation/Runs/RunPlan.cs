@@ -130,6 +130,9 @@ public sealed record RunPlan
     /// <summary>Whether nothing fails, so that no guest may be killed and no alert may be false.</summary>
     public bool IsQuietDay { get; init; }
 
+    /// <summary>Whether its only faults are separate network gaps, so that no kill may be regretted.</summary>
+    public bool HasOnlyGaps { get; init; }
+
     /// <summary>By how much the wall clock of each node is wrong until all is healed.</summary>
     public ImmutableArray<double> ClockSkewSeconds { get; init; } = [];
 

@@ -61,6 +61,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
     public bool HasQuietDays { get; init; }
 
+    /// <summary>Whether the only faults of some runs are network gaps.</summary>
+    public bool HasGapDays { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -145,6 +148,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options.HasGapDays && isUnconstrained && new Chance(seed, "has only gaps").Is(NetworkGaps.ShareOfSeeds))
+            return NetworkGaps.Draw(seed);
         if (options is { ShareWithZones: > 0, Faults.IsEmpty: true })
             return ZoneFaults.AddTo(Draw(seed, options with { ShareWithZones = 0 }), options.ShareWithZones);
         if (options is { HasLastFailures: true, Faults.IsEmpty: true })
@@ -208,7 +213,8 @@ public static class Swarm
             DriftPercent = chance.Is(0.5) ? 1 : 0,
             RepairSeconds = chance.Between(10, 90),
             Configuration = chance.Is(0.25)
-                ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
+                ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, silent-grace = 0s, "
+                    + "gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
                 : seed % 3 == 0 ? RunPlan.NoGrace
                 : seed % 3 == 1 ? RunPlan.DefaultTolerance : "",
             Faults = [.. Survivable(Times(chance, 5, options.SafetySeconds, pause)

@@ -164,9 +164,11 @@ internal sealed class Daemon
         var areas = storages.Select(name => new SimulatedHeartbeatArea(_machine, _devices, name));
         var stage = new LeaseStage(
             system, _machine.RunDirectory, _machine.FreezeStore, new(areas, system.BootTime, _machine.Chance.NextGuid),
-            watchdog is null ? null : new SimulatedFeederClient(_machine, _devices, limit: 2 * ttl), watchdog)
+            watchdog is null ? null : new SimulatedFeederClient(_machine, _devices, settings.Lease.DeadlineLimit),
+            watchdog)
         {
             FeederWritesFirst = watchdog is not null && !world.Settings.HasOldFeeders,
+            FeederSpares = watchdog is not null && !world.Settings.HasOldFeeders,
         };
         var freeze = FreezeSetup.Of(settings, _machine.Boot, terms) with { Directories = storages };
         var guard = stage.Guard(VmHost, freeze, terms, text => world.Trace.Add(_machine.Name.Value, text));

@@ -89,6 +89,11 @@ internal sealed class Machine
 
     public SortedDictionary<ResourceId, Guest> Guests { get; } = [];
 
+    /// <summary>The guests that the lease binds: all but those that the saved terms spare.</summary>
+    public IEnumerable<Guest> FencedGuests => FreezeStore.Load()?.State.Spared is { IsEmpty: false } spared
+        ? Guests.Values.Where(guest => !spared.Contains(guest.Id))
+        : Guests.Values;
+
     /// <summary>The guests whose last process here ended with a save, each with that process.</summary>
     public Dictionary<ResourceId, Guest> Saved { get; } = [];
 
@@ -512,7 +517,7 @@ internal sealed class Machine
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
         World.Oracles.GuestExits(this, guest);
         if (reason == GuestExitReason.Killed)
-            World.Oracles.QuietDay?.Killed(this, guest, detail);
+            World.Oracles.GuestKilled(this, guest, detail);
         Daemon?.Driver.ReportExit(new GuestExit(
             guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
             guest.MayHaveMigrated ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
@@ -605,7 +610,11 @@ internal sealed class Machine
         World.Ceph?.OnPowerCut();
         AttachedDisks.Clear();
         foreach (var guest in Guests.Values)
+        {
             World.Oracles.GuestExits(this, guest);
+            World.Oracles.Regret?.Killed(this, guest, why);
+        }
+
         Guests.Clear();
         Saved.Clear();
         World.Oracles.TopologyChanged();

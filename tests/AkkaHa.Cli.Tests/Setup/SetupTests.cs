@@ -93,9 +93,9 @@ public sealed class SetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("shared=/mnt/vm", "after 37.2 s", 2)]
-    [InlineData("", "after 36.2 s", 9.5)]
-    public async Task Hosts_with_only_watchdogs_may_stall_for_ten_seconds(string storage, string failover, double pause)
+    [InlineData("shared=/mnt/vm", "after 37.2 s")]
+    [InlineData("", "after 36.2 s")]
+    public async Task Hosts_with_only_watchdogs_may_stall_for_ten_seconds(string storage, string failover)
     {
         var folder = Path.Combine(_scratch.Folder, "new");
 
@@ -111,10 +111,11 @@ public sealed class SetupTests : IDisposable
         await File.AppendAllTextAsync(file, "akkaha.watchdog.device = \"emulated:/nowhere\"");
         var node = SettingsReader.ReadFile(file);
         Assert.Equal(
-            (11, 13, pause),
+            (11, 13, 2),
             (node.Watchdog.Timeout.TotalSeconds, node.Lease.NodeTtl.TotalSeconds, node.Timing.AcceptablePause.TotalSeconds));
-        Assert.Equal([failover, "up to 10 s", "up to 24 h"], FailureOutlook.Rows(node).Select(row => row[^1]));
-        Assert.Empty(StallTolerance.ForNewCluster(node));
+        Assert.Equal(
+            [failover, "up to 10 s", "up to 35 s", "up to 24 h"],
+            FailureOutlook.Rows(node).Select(row => row[^1]));
     }
 
     [Fact]

@@ -34,6 +34,20 @@ public sealed class FreezeStateTests
     }
 
     [Fact]
+    public void An_overrun_and_a_spared_guest_need_the_commit_and_end_with_the_next_proposal()
+    {
+        var (overrun, guest) = (TimeSpan.FromSeconds(32), ResourceId.Vm(100));
+        var proposed = _state.Propose(_terms with { Overrun = overrun, Spared = [guest] });
+        var committed = proposed.Accept(_permit with { Terms = proposed.Proposed, AsOf = new(2, 11) });
+        static (TimeSpan, int) InForce(FreezeState state) => (state.Overrun, state.Spared.Count);
+
+        Assert.Equal((TimeSpan.Zero, 0), InForce(proposed));
+        Assert.Equal((overrun, 1), InForce(committed));
+        Assert.Equal((TimeSpan.Zero, 0), InForce(committed.Propose(_terms)));
+        Assert.Equal((TimeSpan.Zero, 1), InForce(committed.Deny(new(2, 12))));
+    }
+
+    [Fact]
     public void A_proposal_without_areas_ends_extensions_at_once() =>
         Assert.Null(Extension(_state.Propose(_terms with { Areas = [] }), _x));
 

@@ -13,7 +13,7 @@ public sealed class JoinGraceTests
     [Theory]
     [InlineData(0, 0)]
     [InlineData(15, 15)]
-    [InlineData(600, 30)]
+    [InlineData(600, 15)]
     public void A_long_silent_grace_does_not_hold_up_an_election_for_as_long(int silentGrace, int joinGrace) =>
         Assert.Equal(TimeSpan.FromSeconds(joinGrace), ResolverSettings.JoinGraceFor(TimeSpan.FromSeconds(silentGrace)));
 

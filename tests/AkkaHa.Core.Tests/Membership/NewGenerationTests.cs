@@ -143,7 +143,7 @@ public class NewGenerationTests
         _cluster.Add(1, on: 1).Run();
         Begin([Cluster.Node(1)]);
         _cluster.CutOff(1);
-        var seen = _cluster.Seen();
+        var seen = _cluster.Seen() with { Epoch = new(1, Cluster.Node(2), 1) };
         seen = seen with { LeadingSince = seen.Now, HostUptime = TimeSpan.Zero, Absences = seen.Absences.Clear() };
 
         _cluster.Give(Assert.Single(Manager.Decide(_cluster.State, seen, ManagerSettings.Default).OfType<LoseNode>()));

@@ -63,7 +63,9 @@ public sealed class ServiceSilenceTests
     [InlineData(6, 20, 30)]
     [InlineData(20, 60, 90)]
     public void A_host_that_may_stall_for_long_gets_a_longer_silence_limit(int tolerance, int limit, int lostAfter) =>
-        Assert.Equal((Seconds(limit), Seconds(lostAfter)), (ServiceSilence.LimitOf(Seconds(tolerance)), ServiceSilence.LostAfter(Seconds(tolerance))));
+        Assert.Equal(
+            (Seconds(limit), Seconds(lostAfter)),
+            (ServiceSilence.LimitOf(Seconds(tolerance)), ServiceSilence.LostAfter(Seconds(tolerance), TimeSpan.Zero)));
 
     private void Answer(string service, WatchedService kind, int second) => _silence = _silence.Answer(service, kind, Seconds(second)).Next;
 

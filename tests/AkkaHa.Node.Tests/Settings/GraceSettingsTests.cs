@@ -9,11 +9,12 @@ public sealed class GraceSettingsTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Theory]
-    [InlineData("", 15, 60)]
-    [InlineData("timing.stable-after = 2s", 0, 60)]
+    [InlineData("", 35, 60)]
+    [InlineData("hypervisor.type = proxmox", 60, 60)]
+    [InlineData("timing.stable-after = 2s", 35, 60)]
     [InlineData("timing { acceptable-pause = 3s, silent-grace = 20s }", 20, 60)]
-    [InlineData("timing.rejoin-grace = 10s", 15, 10)]
-    [InlineData("lease.restart-ttl = 90s", 15, 90)]
+    [InlineData("timing.rejoin-grace = 10s", 35, 10)]
+    [InlineData("lease.restart-ttl = 90s", 35, 90)]
     public void Explicit_times_keep_their_meaning(string setting, double silent, double returning)
     {
         File.WriteAllText(_file, $$"""

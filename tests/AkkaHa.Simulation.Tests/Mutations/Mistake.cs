@@ -19,7 +19,7 @@ internal sealed class Mistake : IDisposable
         {
             typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
             typeof(QuietDayMistakes), typeof(WriterMistakes), typeof(DataMistakes), typeof(HoldMistakes),
-            typeof(HostMistakes),
+            typeof(HostMistakes), typeof(RegretMistakes),
             typeof(VerdictMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 

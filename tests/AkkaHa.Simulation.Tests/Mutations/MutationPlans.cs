@@ -69,7 +69,8 @@ internal static class MutationPlans
             nameof(Mistakes.DenialFromCommit) => plan with
             {
                 SafetySeconds = 92,
-                Configuration = "timing { heartbeat-interval = 1s, acceptable-pause = 18s, authority-ttl = 19s, "
+                Configuration = "timing { heartbeat-interval = 1s, acceptable-pause = 18s, silent-grace = 0s, "
+                    + "authority-ttl = 19s, "
                     + "quorum-timeout = 40s }" + NoHold,
                 Faults = [new(FaultKind.LinkCut, at, 60, ["crm", "crm+1"]), new(FaultKind.Freeze, Round(at + 30.5 + (chance.NextDouble() * 2.5)), 60, ["crm+1"])],
             },

@@ -101,12 +101,12 @@ public sealed class FreezeTests
 
     [SimulatedTheory]
     [InlineData(Fencing.Bmcs, "power", 0, 5)]
-    [InlineData(Fencing.Bmcs, "hang", 14, 19)]
-    [InlineData(Fencing.Bmcs, "cut", 14, 23)]
+    [InlineData(Fencing.Bmcs, "hang", 35, 39)]
+    [InlineData(Fencing.Bmcs, "cut", 35, 42)]
     [InlineData(Fencing.Bmcs, "daemon", 59, 65)]
-    [InlineData(Fencing.Watchdogs, "power", 14, 27)]
+    [InlineData(Fencing.Watchdogs, "power", 35, 38)]
     [InlineData(Fencing.Watchdogs, "daemon", 60, 80)]
-    [InlineData(Fencing.None, "cut", 14, 23)]
+    [InlineData(Fencing.None, "cut", 35, 42)]
     public void Failover_is_fast_with_certain_evidence_and_waits_without_it(Fencing fencing, string fault, int from, int to)
     {
         var cluster = new FreezeCluster(fencing);
@@ -141,14 +141,14 @@ public sealed class FreezeTests
     [SimulatedTheory]
     [InlineData("fence")]
     [InlineData("alert")]
-    public void An_isolated_node_is_not_waited_for_once_a_lost_storage_has_cost_it_its_guests(string policy)
+    public void An_isolated_node_gets_only_the_tolerance_once_it_has_lost_a_storage(string policy)
     {
         var cluster = new FreezeCluster(Fencing.Both, $"fencing.isolated-node = {policy}");
 
         cluster.CutOff(cluster.Home);
         cluster.Home.SecondStorage = StorageState.Hanging;
 
-        Assert.InRange(cluster.Failover(), 7, 20);
+        Assert.InRange(cluster.Failover(), 35, 38);
     }
 
     [SimulatedFact]

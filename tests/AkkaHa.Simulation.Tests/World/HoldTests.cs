@@ -150,7 +150,7 @@ public sealed class HoldTests
         cluster.DoubleGuests();
 
         cluster.Unplug(cluster.All);
-        cluster.Run(30);
+        cluster.Run(50);
 
         Assert.True(Assert.Single(cluster.Home.Guests.Values).IsHeld);
         Assert.DoesNotContain(OneGuestCluster.Vm, cluster.Home.Guests.Keys);

@@ -5,7 +5,7 @@ namespace AkkaHa.Simulation.Tests.World;
 
 public sealed class PanicTests
 {
-    private static readonly TimeSpan AlmostTheGrace = TimeSpan.FromSeconds(13);
+    private static readonly TimeSpan AlmostTheGrace = TimeSpan.FromSeconds(33);
 
     [SimulatedFact]
     public void A_logged_panic_ends_the_grace_and_the_host_is_still_powered_off()

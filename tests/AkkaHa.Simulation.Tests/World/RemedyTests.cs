@@ -50,7 +50,7 @@ public sealed class RemedyTests
         Cluster.Add(2, Vm(1));
         Home.Bmc.HasOwnPower = false;
         Home.CutMains();
-        Cluster.Run(120);
+        Cluster.Run(140);
 
         Apply(Assert.Single(Cluster.Problems, problem => problem.Kind == ProblemKinds.NodeDown).Remedy!.Command);
 

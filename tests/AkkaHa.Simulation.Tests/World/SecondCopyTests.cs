@@ -144,7 +144,7 @@ public sealed class SecondCopyTests
         }
 
         cluster.CutOff(cluster.Other);
-        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        cluster.World.RunFor(TimeSpan.FromSeconds(50));
         string? refusal = null;
 
         cluster.Client.Submit(cluster.Home.Name, new RemoveResource(OneGuestCluster.Vm), why => refusal = why);

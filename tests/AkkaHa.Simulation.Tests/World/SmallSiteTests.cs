@@ -8,11 +8,10 @@ using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Hosts with only watchdogs, and the timeouts that <c>akkaha setup</c> gives them.</summary>
+/// <summary>Hosts with only watchdogs, and the default timeouts.</summary>
 public sealed class SmallSiteTests
 {
-    private const string WithHeartbeat = RunPlan.DefaultTolerance;
-    private const string WithoutHeartbeat = $"{WithHeartbeat}, timing {{ acceptable-pause = 9.5s, quorum-timeout = 14s }}";
+    private const string Defaults = RunPlan.DefaultTolerance;
 
     [SimulatedTheory]
     [InlineData(true)]
@@ -83,12 +82,12 @@ public sealed class SmallSiteTests
     public void A_host_with_the_feeder_of_an_earlier_version_is_timed_from_its_denial()
     {
         var cluster = new FreezeCluster(
-            Fencing.Watchdogs, WithHeartbeat, shape: world => world with { HasOldFeeders = true });
+            Fencing.Watchdogs, Defaults, shape: world => world with { HasOldFeeders = true });
         cluster.Run(60);
 
         cluster.Home.CutMains();
 
-        Assert.InRange(cluster.Failover(), 49, 55);
+        Assert.InRange(cluster.Failover(), 70, 76);
     }
 
     [SimulatedFact]
@@ -166,11 +165,11 @@ public sealed class SmallSiteTests
         var drill = cluster.State.Drills[0];
         Assert.True(drill.HasPassed, string.Join('\n', drill.Issues.Append(drill.Interrupted)));
         Assert.Null(drill.Conflicts);
-        Assert.Matches("up to 4[0-9] s$", Assert.Single(drill.Timeline, moment => moment.Event == "replica-used").Text);
+        Assert.Matches("up to 6[0-9] s$", Assert.Single(drill.Timeline, moment => moment.Event == "replica-used").Text);
     }
 
     private static FreezeCluster Site(bool hasHeartbeat, string more = "") => new(
-        Fencing.Watchdogs, $"{(hasHeartbeat ? WithHeartbeat : WithoutHeartbeat)}\n{more}", hasStorage: hasHeartbeat);
+        Fencing.Watchdogs, $"{Defaults}\n{more}", hasStorage: hasHeartbeat);
 
     private static ScriptedCluster Cluster(ResourceId? replicated = null) => new(
         prepare: world => world.Replicated = replicated is { } id ? new(world, id, world.Machines.Values.Last()) : null,
@@ -178,7 +177,7 @@ public sealed class SmallSiteTests
         {
             HasBmcs = false,
             BootTime = TimeSpan.FromSeconds(40),
-            NodeConfiguration = $"watchdog.device = simulated, {WithoutHeartbeat}",
+            NodeConfiguration = $"watchdog.device = simulated, {Defaults}",
             Drivers = [replicated is null ? "qemu" : DriverDefinition.Proxmox],
         });
 }

@@ -28,7 +28,7 @@ public sealed class StorageFenceTests
             SetStorage(cluster, StorageState.Healthy);
         }
 
-        Await(cluster, () => HasFailedOver(cluster), seconds: 25);
+        Await(cluster, () => HasFailedOver(cluster), seconds: 45);
         Assert.Equal(ActualState.Fence, cluster.Resource.Actual);
         var successor = Copies(cluster).Single(copy => copy.CanWrite);
         cluster.Home.Resume();
@@ -44,7 +44,7 @@ public sealed class StorageFenceTests
 
         cluster.Home.CutMains();
 
-        Await(cluster, () => HasFailedOver(cluster), seconds: 30);
+        Await(cluster, () => HasFailedOver(cluster), seconds: 50);
         Assert.Equal(ActualState.Fence, cluster.Resource.Actual);
     }
 
@@ -53,7 +53,7 @@ public sealed class StorageFenceTests
     {
         var cluster = Start(hasBmcs: false);
         cluster.Home.Pause();
-        Await(cluster, () => cluster.Resource.Actual == ActualState.Fence, seconds: 25);
+        Await(cluster, () => cluster.Resource.Actual == ActualState.Fence, seconds: 45);
 
         cluster.Home.Resume();
         cluster.World.RunFor(TimeSpan.FromSeconds(40));

@@ -46,7 +46,10 @@ public sealed class ZoneTests
     [InlineData("b", "ServiceStop", false)]
     public void A_drill_takes_down_all_hosts_of_a_zone_and_brings_them_back(string zone, string kind, bool byWatchdog)
     {
-        var cluster = Start(firstHost: zone == "a" ? 0 : 2);
+        var cluster = Start(
+            firstHost: zone == "a" ? 0 : 2,
+            // A host that is back within the tolerance is never declared lost.
+            shape: world => byWatchdog ? world with { BootTime = TimeSpan.FromSeconds(45) } : world);
 
         cluster.Commit(new BeginDrill(Enum.Parse<DrillKind>(kind), new(zone))
         {

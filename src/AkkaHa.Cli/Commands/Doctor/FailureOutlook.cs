@@ -27,16 +27,24 @@ internal static class FailureOutlook
     {
         var proves = HasProvingWatchdog(settings);
         var freezes = proves ? FreezeSetup.HasHeartbeat(settings) : settings.Lease.Freezes;
-        var stall = new StallTolerance(settings, settings.Watchdog.Device is not null, proves || !freezes, freezes);
+        var stall = new StallTolerance(settings, settings.Watchdog.Device is not null, proves || !freezes);
         return
         [
-            ["a host dies", .. Failover(stall, proves)],
+            ["a host dies", .. Failover(stall, proves, freezes)],
             ["a host stalls", "Its guests keep running.", $"up to {Text(stall.Limit)}"],
+            ["a cable is out", "Its guests keep their memory.", $"up to {Text(CableLimit(stall))}"],
             ["the switch reboots", .. SwitchReboot(settings, proves, freezes)],
         ];
     }
 
-    private static string[] Failover(StallTolerance stall, bool proves)
+    private static TimeSpan CableLimit(StallTolerance stall)
+    {
+        var lease = stall.Settings.Lease;
+        var outlivesLease = lease.Freezes && (lease.HoldLimit > TimeSpan.Zero || !stall.NeedsLease);
+        return outlivesLease ? stall.Silence : stall.Limit;
+    }
+
+    private static string[] Failover(StallTolerance stall, bool proves, bool freezes)
     {
         var (settings, tools) = (stall.Settings, new ToolRunner(SystemClock.Instance));
         var handOver = (settings.DefaultDriver.Setup as IClusterPlatform)?.HandOverDelay ?? TimeSpan.Zero;
@@ -44,7 +52,7 @@ internal static class FailureOutlook
             [$"{how}, and its guests start elsewhere.", $"after {Text(time > handOver ? time : handOver)}"];
         var levels = new DeviceFactory(SystemClock.Instance, tools).FenceLevels(settings);
         return settings.FenceLevels.ContainsKey(settings.Node) ? Restart("It is fenced", stall.Detection)
-            : proves ? Restart("Its watchdog expires", WatchdogFailover(settings, stall.Freezes))
+            : proves ? Restart("Its watchdog expires", WatchdogFailover(settings, freezes))
             : FenceGapCheck.Problem(settings, levels) is null ? Restart("Ceph fences it", stall.Silence)
             : ["Its guests wait for 'akkaha fence confirm'.", "no limit"];
     }

@@ -50,11 +50,16 @@ internal static class HoldFindings
 
         if (filterProblem is not null)
             yield return Open($"This node cannot hold guests on NFS or Ceph, and would kill all: {filterProblem}.");
-        var guests = state.Permit!.Guests.Except(state.Permit.Migrating);
+        var guests = state.Permit!.Guests.Except(state.Permit.Migrating).Except(state.Spared);
         var obstacles = guests.Select(id => (Id: id, Why: Obstacle(checks.GetValueOrDefault(id))))
             .Where(guest => guest.Why is not null).ToList();
+        var after = ToleranceCheck.Text(state.Proposed.Ttl + state.Overrun);
         foreach (var (id, why) in obstacles)
-            yield return Open($"{id} cannot be held, and is killed without quorum and storage heartbeat: {why}.");
+        {
+            yield return Open(
+                $"{id} cannot be held, and is killed after {after} without quorum and storage heartbeat: {why}.");
+        }
+
         if (obstacles.Count == 0 && filterProblem is null && !guests.IsEmpty)
             yield return new(false, "All guests of this node can be held.");
     }

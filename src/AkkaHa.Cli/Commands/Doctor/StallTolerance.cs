@@ -1,4 +1,3 @@
-using AkkaHa.Node;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands.Doctor;
@@ -7,8 +6,7 @@ namespace AkkaHa.Cli.Commands.Doctor;
 /// <param name="Settings">Its settings.</param>
 /// <param name="HasWatchdog">Whether a watchdog resets it.</param>
 /// <param name="NeedsLease">Whether its guests stop without a lease or a recent storage heartbeat.</param>
-/// <param name="Freezes">Whether the cluster waits for it, because its guests keep running without quorum.</param>
-internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, bool NeedsLease, bool Freezes)
+internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, bool NeedsLease)
 {
     /// <summary>About what Proxmox's HA tolerates.</summary>
     public static readonly TimeSpan Wanted = TimeSpan.FromSeconds(10);
@@ -21,11 +19,10 @@ internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, b
     public string Cause =>
         Limit == OfWatchdog ? "watchdog.timeout"
         : Limit == OfLease ? "lease.node-ttl"
-        : Freezes ? "timing.silent-grace"
-        : "timing.acceptable-pause";
+        : "timing.silent-grace";
 
     /// <summary>How long a node may be silent before it is declared lost.</summary>
-    public TimeSpan Silence => Freezes && Timing.SilentGrace > Detection ? Timing.SilentGrace : Detection;
+    public TimeSpan Silence => Timing.SilentGrace > Detection ? Timing.SilentGrace : Detection;
 
     public TimeSpan Detection => Timing.HeartbeatInterval + Timing.AcceptablePause + Timing.StableAfter;
 
@@ -38,10 +35,6 @@ internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, b
 
     private TimeSpan Renewal => Settings.Lease.Renew + Settings.Lease.RoundTimeout;
 
-    /// <summary>The settings for a cluster with watchdogs that has not run yet.</summary>
-    public static IEnumerable<string> ForNewCluster(NodeSettings settings) =>
-        new StallTolerance(settings, HasWatchdog: true, NeedsLease: true, FreezeSetup.HasHeartbeat(settings)).Changes();
-
     /// <summary>The settings below <c>akkaha</c> that raise the limit to <see cref="Wanted"/>.</summary>
     public IEnumerable<string> Changes()
     {
@@ -49,13 +42,8 @@ internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, b
             yield return Setting("watchdog.timeout", Wanted + Second);
         if (OfLease < Wanted)
             yield return Setting("lease.node-ttl", Wanted + Renewal);
-        // A slower failure detector would also delay each failover by a fence device.
-        var silence = Wanted + TimeBudget.ResumeTime;
-        if (Silence >= silence || Settings.FenceLevels.ContainsKey(Settings.Node))
-            yield break;
-        yield return Setting("timing.acceptable-pause", Timing.AcceptablePause + silence - Detection);
-        if (Timing.QuorumTimeout <= silence)
-            yield return Setting("timing.quorum-timeout", silence + TimeBudget.ResumeTime);
+        if (Silence < Wanted + TimeBudget.ResumeTime)
+            yield return Setting("timing.silent-grace", Wanted + TimeBudget.ResumeTime);
     }
 
     private static string Setting(string key, TimeSpan value) => FormattableString.Invariant($"{key} = {value.TotalSeconds:0.###}s");

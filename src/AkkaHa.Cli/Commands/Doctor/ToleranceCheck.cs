@@ -27,9 +27,9 @@ internal static class ToleranceCheck
     {
         var hasWatchdog = settings.Watchdog.Device is not null;
         var freezes = state is { IsPermitted: true };
-        var stall = new StallTolerance(settings, hasWatchdog, state is not { IsUnconditional: true }, freezes);
+        var stall = new StallTolerance(settings, hasWatchdog, state is not { IsUnconditional: true });
         var (detected, silent) = (stall.Detection, stall.Silence);
-        var daemon = freezes ? Longer(settings.ReturnGrace, silent) : detected;
+        var daemon = freezes || state is { MayHold: true } ? Longer(settings.ReturnGrace, silent) : silent;
 
         yield return QuorumLoss(settings, state);
         yield return new(false, $"A crashed daemon has {Text(daemon)} to return.");
@@ -45,7 +45,7 @@ internal static class ToleranceCheck
 
         if (hasWatchdog && state is not { IsUnconditional: true })
         {
-            var took = WatchdogFailover(settings, freezes, state is { Permit.Terms.WritesFirst: true });
+            var took = WatchdogFailover(settings, freezes, state?.Permit?.Terms);
             yield return new(false, $"Failover by watchdog starts about {Text(took)} after a power cut or a hang.");
         }
 
@@ -64,15 +64,19 @@ internal static class ToleranceCheck
             : new(false, text);
     }
 
-    public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes, bool writesFirst = true)
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="freezes">Whether it has a storage heartbeat.</param>
+    /// <param name="terms">Its committed terms; null for a node that has not run yet.</param>
+    public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes, FreezeTerms? terms = null)
     {
-        var ttl = settings.Lease.NodeTtl;
-        var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Reset().Value, IsArmed: true));
-        var deniedAfter = Longer(ttl, Detection(settings.Timing)) + (2 * FreezeKeeper.Interval);
+        var lease = new LeaseTerms(settings.Lease.NodeTtl, settings.Watchdog.Reset().Value, IsArmed: true);
+        var bound = settings.Lease.Bound(lease.With(terms));
+        var deniedAfter = Longer(settings.Timing.SilentGrace, Detection(settings.Timing));
+        if (!freezes)
+            return Longer(bound, deniedAfter);
+        var provenAfter = terms is { WritesFirst: false } ? deniedAfter + bound : Longer(bound, deniedAfter);
         // A voter sees a heartbeat, or its absence after the denial, with its next read.
-        return !freezes ? bound
-            : writesFirst ? Longer(bound, deniedAfter) + FreezeKeeper.Interval
-            : deniedAfter + bound;
+        return provenAfter + FreezeKeeper.Interval;
     }
 
     private static TimeSpan Detection(TimingSettings timing) =>
@@ -81,23 +85,23 @@ internal static class ToleranceCheck
     private static Finding QuorumLoss(NodeSettings settings, FreezeState? state)
     {
         var holds = state is { MayHold: true };
-        var stops = $"Without quorum, this node {Ends(settings, holds, "its guests")}";
+        var after = settings.Lease.NodeTtl + (state?.Overrun ?? TimeSpan.Zero);
+        var stops = $"Without quorum, this node {Ends(settings, holds, "its guests", after)}";
         return state switch
         {
             _ when !settings.Lease.Freezes => new(false, $"{stops} (akkaha.lease.on-quorum-loss)."),
             { IsUnconditional: true } => new(false, "Without quorum, the guests of this node keep running."),
             { IsPermitted: true } => new(false, "Without quorum, the guests of this node keep running while it reaches "
-                + $"its shared storages. Without both, it {Ends(settings, holds, "them")} (akkaha.lease.node-ttl)."),
+                + $"its shared storages. Without both, it {Ends(settings, holds, "them", after)}."),
             { DeniedAsOf: null } => Open($"{stops}: it has no storage heartbeat. Each shared storage needs files with "
                 + "direct I/O, a Ceph pool, records-in or a heartbeat disk, and a second node that uses it."),
             _ => Open($"{stops}, until it has joined the cluster."),
         };
     }
 
-    private static string Ends(NodeSettings settings, bool holds, string guests) => holds
-        ? $"holds {guests} for up to {LongText(settings.Lease.HoldLimit)}, "
-            + $"starting after {Text(settings.Lease.NodeTtl)}"
-        : $"kills {guests} after {Text(settings.Lease.NodeTtl)}";
+    private static string Ends(NodeSettings settings, bool holds, string guests, TimeSpan after) => holds
+        ? $"holds {guests} for up to {LongText(settings.Lease.HoldLimit)}, starting after {Text(after)}"
+        : $"kills {guests} after {Text(after)}";
 
     private static Finding Open(string text) => new(false, text) { IsOpen = true };
 

@@ -91,10 +91,14 @@ internal static class Admissions
     /// power-off would prove nothing more. A node that an operator wants off is still powered off.
     /// </summary>
     private static bool HasProvenItself(ClusterState state, NodeRecord node, NodeReport report) =>
-        node.Power is not { IsOn: false } && report.AsOf >= node.DenialIndex && report.Guests.Values.All(g => g.IsReleased)
+        node.Power is not { IsOn: false } && report.AsOf >= node.DenialIndex
+        && report.Guests.Values.All(g => g.IsReleased || IsLeftAlone(state, node, g.Id))
         && !report.IsHolding
         // For unwatched guests, only the answer to a later search counts.
         && GuestSearch.IsAnswered(state, report);
+
+    private static bool IsLeftAlone(ClusterState state, NodeRecord node, ResourceId id) =>
+        node.Spares(id) && state.Resources.GetValueOrDefault(id) is not { IsWanted: true };
 
     private static LogCommand? Of(ClusterState state, NodeRecord node, NodeReport report, DateTimeOffset now)
     {

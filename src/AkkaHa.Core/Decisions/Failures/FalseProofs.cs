@@ -29,7 +29,7 @@ internal static class FalseProofs
         }
 
         return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot
-            && node.IsProvenBefore(report) && IsContradicted(proof, report) && !IsByReservation(proof, settings)
+            && node.IsProvenBefore(report) && IsContradicted(node, proof, report) && !IsByReservation(proof, settings)
             ? Incident(
                 state,
                 boot,
@@ -57,10 +57,10 @@ internal static class FalseProofs
 
     // The self-fence bound proves only that the guests are dead or held; the host may stay up. A boot that was empty or
     // left cleanly may run guests again later.
-    private static bool IsContradicted(Proof proof, NodeReport report) => proof.Kind switch
+    private static bool IsContradicted(NodeRecord node, Proof proof, NodeReport report) => proof.Kind switch
     {
         ProofKind.Device or ProofKind.Operator => true,
-        ProofKind.Bound => report.Guests.Values.Any(g => g.MayAct),
+        ProofKind.Bound => report.Guests.Values.Any(g => g.MayAct && !node.Spares(g.Id)),
         ProofKind.NewBoot or ProofKind.EmptyBoot or ProofKind.CleanLeave => false,
         _ => throw new InvariantViolation($"{proof.Boot} is proven dead in the unknown way {proof.Kind}"),
     };

@@ -48,6 +48,7 @@ internal sealed class FreezePermits
         var awaited = committed.Resources.Values.Where(r => r.Migration is not null)
             .ToLookup(r => (Boot?)r.Migration!.Target.Boot, r => r.Id);
         var migrating = awaited.SelectMany(guests => guests).ToImmutableSortedSet();
+        var hasLevel7 = committed.FeatureLevel >= FeatureLevel.Release07;
         return
             from node in committed.Nodes.Values
             where node is { IsOnline: true, Freeze: not null }
@@ -62,6 +63,8 @@ internal sealed class FreezePermits
                 IsInMaintenance = node.Maintenance,
                 AllowsHold = true,
                 AllowsWritesFirst = committed.FeatureLevel >= FeatureLevel.Release06,
+                AllowsOverrun = hasLevel7,
+                Unmanaged = hasLevel7 ? [.. guests.Where(id => IsUnmanaged(committed, id))] : [],
                 Migrating = migrating.Intersect(guests),
                 // A node without guests covers the storages of all guests, since it may get any of them.
                 Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),
@@ -76,7 +79,10 @@ internal sealed class FreezePermits
 
     // HA starts an unmanaged guest nowhere else, and the source of a migration may still have to resume.
     private static bool MayStay(ClusterState committed, NodeRecord node, ResourceId id) =>
-        committed.Resources.GetValueOrDefault(id) is not { } resource
-        || resource is { Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled }
-        || resource.Migration?.Source.Boot == node.Admitted;
+        IsUnmanaged(committed, id) || committed.Resources[id].Migration?.Source.Boot == node.Admitted;
+
+    private static bool IsUnmanaged(ClusterState committed, ResourceId id) => committed.Resources.GetValueOrDefault(id)
+        is null
+        or { Requested: RequestedState.Ignored, Migration: null }
+        or { Requested: RequestedState.Disabled, Owner: null };
 }

@@ -6,8 +6,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
 /// Decides from the log and the membership which nodes are lost: admitted boots that have neither a member nor a newer
-/// incarnation. A boot is lost at once if it was downed or an operator declared it dead, and after a grace period if it
-/// left or the CRM is new.
+/// incarnation. A boot is lost at once on evidence of its death, and otherwise after its <see cref="NodeGrace"/>.
 /// </summary>
 internal static class LostNodes
 {
@@ -15,7 +14,8 @@ internal static class LostNodes
     {
         foreach (var node in state.Nodes.Values)
         {
-            if (node.Admitted is not { } boot)
+            // The CRM's own host is alive, and restarts a hung service by itself.
+            if (node.Admitted is not { } boot || node.Name == seen.Epoch.Node)
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
             {
@@ -74,7 +74,25 @@ internal static class LostNodes
     private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         CanFence(state, node, settings) && !IsBack(node, seen, settings)
         && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings)
-        && !(IsResetMeasured(state, node) && EndsByTime(node));
+        && !(IsResetMeasured(state, node) && EndsByTime(node))
+        && !WouldOnlyKill(state, node, seen);
+
+    /// <summary>Whether a fence would kill guests that HA does not manage, and let no other guest run.</summary>
+    internal static bool WouldOnlyKill(ClusterState state, NodeRecord node, Observations seen)
+    {
+        var runsUnmanagedGuests =
+            node.Freeze is { Spared.IsEmpty: false } || seen.Hosts.WithUnmanagedGuests.Contains(node.Name);
+        var isDead = seen.WithoutPower.Contains(node.Name) || seen.Panicked.Contains(node.Name)
+            || seen.Absences.GetValueOrDefault(node.Name) is { IsWithoutPower: true };
+        var isOrdered = node.IsFencingApproved || node.Leaving is not null || state.OpenDrill?.Hits(node.Name) == true;
+        return runsUnmanagedGuests && !isDead && !isOrdered
+            && !state.Resources.Values.Any(guest => MayWaitFor(guest, node));
+    }
+
+    // A start can wait for a host in many ways, so every guest that is down counts.
+    private static bool MayWaitFor(ResourceRecord guest, NodeRecord node) =>
+        (guest.IsWanted && guest.Actual != ActualState.Started)
+        || (guest.Requested != RequestedState.Ignored && guest.MayRun.Contains(node.Admitted!.Value));
 
     // A fence would cut a drill's measurement short, and pass for an early reset.
     private static bool IsResetMeasured(ClusterState state, NodeRecord node) =>

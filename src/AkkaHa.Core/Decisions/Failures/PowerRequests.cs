@@ -57,10 +57,16 @@ internal static class PowerRequests
             // Skip a node that keeps failing, or that an operator has confirmed off or shut down.
             if (state.Nodes.TryGetValue(name, out var node)
                 && node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, IsQuarantined: false }
-                && node.Proof is { Kind: ProofKind.Device or ProofKind.Bound } && node.Proof.Boot == node.Admitted)
+                && node.Proof is { Kind: ProofKind.Device or ProofKind.Bound } && node.Proof.Boot == node.Admitted
+                && !MayOutliveFence(node, settings))
                 yield return new SwitchPower(name, On: true, "it was fenced, and akkaha.fencing.after-fence is on");
         }
     }
+
+    // Powering it on lifts a fence that has only cut its storage, and its guests may still be running.
+    private static bool MayOutliveFence(NodeRecord node, ManagerSettings settings) =>
+        node is { Freeze.Overrun.Ticks: > 0, Proof.Kind: ProofKind.Device }
+        && settings.FabricDevices.Overlaps(node.Proof.Devices);
 
     // The request predates the node's exclusion from the voters.
     private static bool IsOutdated(ClusterState state, NodeRecord node) =>

@@ -23,14 +23,19 @@ internal static class FenceCover
             return device;
         return device.Reason == Reasons.DeviceOnly
             ? device with { Reason = Reasons.DeviceAndWatchdog }
-            : new(Reasons.WatchdogOnly, seen.ReportAge(host.Name));
+            : new(Reasons.WatchdogOnly, seen.ReportAge(host.Name), Delay(host));
     }
 
     /// <summary>The answer if the host's BMC and PDUs lose power with it.</summary>
     public static Answer WithoutDevices(NodeRecord host, Observations seen) => LostNodes.EndsByTime(host)
-        ? new(Reasons.ZoneWatchdog, seen.ReportAge(host.Name))
+        ? new(Reasons.ZoneWatchdog, seen.ReportAge(host.Name), Delay(host))
         : new(Reasons.DeviceInZone, TimeSpan.Zero,
             $"{host.Name} has no proving watchdog, and its fence devices would fail with its zone");
+
+    private static string Delay(NodeRecord host) => host.Freeze is { Overrun: { Ticks: > 0 } overrun }
+        ? FormattableString.Invariant($"the watchdog of {host.Name} proves it off {overrun.TotalSeconds:0} s later ")
+            + "than usual, because a guest there cannot be held"
+        : "";
 
     private static Answer OfDevices(
         ClusterState state, NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen)

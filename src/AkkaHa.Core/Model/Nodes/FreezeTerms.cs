@@ -23,10 +23,22 @@ internal sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Tt
     /// </summary>
     internal bool WritesFirst { get; init; }
 
+    /// <summary>
+    /// How long its guests keep running after the lease and its extension have ended. A guest that cannot be held
+    /// outlives a network gap this way, and the self-fence bound is longer by as much.
+    /// </summary>
+    internal TimeSpan Overrun { get; init; }
+
+    /// <summary>
+    /// The guests that HA does not manage, and that the node neither holds nor kills. Time proves nothing about them.
+    /// </summary>
+    internal ImmutableSortedSet<ResourceId> Spared { get; init; } = [];
+
     /// <inheritdoc />
     public bool Equals(FreezeTerms? other) => other is not null
         && (Revision, NeedsStorage, Ttl, HoldLimit) == (other.Revision, other.NeedsStorage, other.Ttl, other.HoldLimit)
-        && WritesFirst == other.WritesFirst && Areas.SequenceEqual(other.Areas);
+        && WritesFirst == other.WritesFirst && Areas.SequenceEqual(other.Areas)
+        && Overrun == other.Overrun && Spared.SequenceEqual(other.Spared);
 
     /// <inheritdoc />
     public override int GetHashCode() => Revision.GetHashCode();

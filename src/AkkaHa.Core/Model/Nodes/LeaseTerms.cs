@@ -23,6 +23,9 @@ internal sealed record LeaseTerms(TimeSpan NodeTtl, TimeSpan WatchdogTimeout, bo
     /// <summary>The terms of a boot that reported none: it has no usable lease, and time proves nothing.</summary>
     public static LeaseTerms None { get; } = new(TimeSpan.Zero, TimeSpan.Zero, IsArmed: false);
 
+    /// <summary>These terms, with the longest time for which guests may run after a grant.</summary>
+    public LeaseTerms With(FreezeTerms? freeze) => this with { NodeTtl = NodeTtl + (freeze?.Overrun ?? TimeSpan.Zero) };
+
     /// <summary>The terms as a phrase.</summary>
     public string Describe() => IsArmed
         ? FormattableString.Invariant(

@@ -127,7 +127,11 @@ internal static class Releases
     private static ResourceRecord RemoveDeadBoot(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot)
     {
         var timed = UntimedExits.WithBoot(resource.Evidence.AwaitIfUnanswered(boot), boot, entry);
-        return RemoveBoot(state, entry, Suspicion.AfterProof(state, timed, boot), boot, isHandedOver: false);
+        var released = RemoveBoot(state, entry, Suspicion.AfterProof(state, timed, boot), boot, isHandedOver: false);
+        // The host may not have learned that HA manages the guest again, and so leaves it running.
+        var mayStillRun = resource.Requested != RequestedState.Ignored
+            && state.Nodes.GetValueOrDefault(boot.Node) is { HostMayBeOn: true } host && host.Spares(resource.Id);
+        return mayStillRun ? Ask(state, released, [boot], entry.Index) : released;
     }
 
     private static ResourceRecord AfterRemoval(

@@ -170,6 +170,9 @@ internal sealed record NodeRecord(NodeName Name, string Identity, NodeCondition 
     /// <summary>The freeze terms of its admitted boot; null if its guests stop when the lease expires.</summary>
     public FreezeTerms? Freeze { get; init; }
 
+    /// <summary>Whether its admitted boot may leave a guest running, even after its denial.</summary>
+    internal bool Spares(ResourceId id) => Freeze?.Spared.Contains(id) == true;
+
     /// <summary>Its slot in the heartbeat areas, from 1 on and kept across boots; 0 before its first terms.</summary>
     public int HeartbeatSlot { get; init; }
 

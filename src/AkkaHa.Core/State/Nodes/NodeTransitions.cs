@@ -300,7 +300,7 @@ internal static class NodeTransitions
         if (known.Admitted != boot)
             return null;
         // The lease that follows an admission would let through the writes that a hold keeps back.
-        var runsSomething = report.IsHolding || report.Guests.Values.Any(g => !g.IsReleased);
+        var runsSomething = report.IsHolding || report.Guests.Values.Any(g => !g.IsReleased && !known.Spares(g.Id));
         if (known is { Condition: NodeCondition.Lost, Condemned: not null } && runsSomething)
             return $"{boot.Node}: this boot was denied because {known.Condemned.Id} could not be stopped there; "
                 + "it is admitted again only when it runs no guests.";

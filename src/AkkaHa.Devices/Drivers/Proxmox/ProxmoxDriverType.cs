@@ -34,6 +34,9 @@ internal sealed class ProxmoxDriverType : DriverType
 
     public override TimeSpan StopTimeout => TimeSpan.FromSeconds(180);
 
+    // The timeout of its watchdog. A failover to a replica also loses writes, so there is no hurry.
+    public override TimeSpan SilentGrace => TimeSpan.FromSeconds(60);
+
     public static ProxmoxHook Hook(DriverNode node, TimeProvider time) =>
         new(new ProxmoxHost(), node.GuardFiles, Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
         {

@@ -12,8 +12,10 @@ internal abstract class ChosenGuest(ResourceId id, HoldCheck check)
 
     public HoldCheck Check => check;
 
-    /// <summary>Such a guest is frozen only until it is killed.</summary>
     public bool IsMigrating { get; init; }
+
+    /// <summary>Whether it continues after the hold. Any other guest is frozen only until it is killed.</summary>
+    public bool IsHeld => !IsMigrating && check.Obstacle is null;
 
     /// <summary>Null for a guest that is only frozen.</summary>
     public GuestPause? Pause { get; init; }

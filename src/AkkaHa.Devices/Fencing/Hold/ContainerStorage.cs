@@ -43,10 +43,12 @@ internal sealed class ContainerStorage(IReadOnlyList<MountEntry> host, string de
         var directory = $"{devices}/{number}";
         if (File.Exists(directory + "/loop/backing_file"))
             return new ContainerStorage([.. host.Where(mount => mount.Device != number)], devices).OfLoop(directory);
-        return number.Length == 0 || !HoldCheck.IsLocalDevice(directory) ? new("on a device that is not a local disk")
-            // A SAS enclosure that two hosts share looks like a local disk.
-            : !isOfHost && !IsInPool(directory) ? new("on a disk or thick LVM volume, which another host may share")
-            : default;
+        if (number.Length == 0 || !HoldCheck.IsLocalDevice(directory))
+            return new("on a device that is not a local disk") { IsOverTcp = TcpStorage.HasDevice(directory) };
+        // A SAS enclosure that two hosts share looks like a local disk.
+        return isOfHost || IsInPool(directory)
+            ? default
+            : new("on a disk or thick LVM volume, which another host may share");
     }
 
     // Only one host at a time can use a thin pool or a ZFS pool.

@@ -23,17 +23,20 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
 
     public bool NeedsFilter => UsesCeph || Servers.Count > 0;
 
+    /// <summary>Whether a guest that cannot be held is harmless once it is frozen and the host is sealed.</summary>
+    public bool IsStoppedBySeal { get; init; }
+
     public static HoldCheck Of(HostProcess process)
     {
         var remote = process.CommandLine.WrittenDisks.Where(disk => disk is { Path: null, IsBelow: false }).ToList();
         var files = OpenFile.Of(process.Id).ToList();
         var mounts = MountsOf(process);
         var check = Of(files.Where(file => file.MayBeWrittenDisk).Select(file => OfFile(file, mounts)));
-        var obstacle = OfProcess(process, files)
-            ?? remote.Where(disk => !disk.Key.StartsWith("rbd:", StringComparison.Ordinal))
-                .Select(disk => $"its disk {disk.Key} would lose its session").FirstOrDefault()
-            ?? check.Obstacle;
-        return new(obstacle, check.Servers, remote.Count > 0);
+        if (OfProcess(process, files) is { } obstacle)
+            return new(obstacle, check.Servers, remote.Count > 0);
+        var session = remote.Where(disk => !disk.Key.StartsWith("rbd:", StringComparison.Ordinal))
+            .Select(disk => $"its disk {disk.Key} would lose its session").FirstOrDefault();
+        return check with { Obstacle = session ?? check.Obstacle, UsesCeph = remote.Count > 0 };
     }
 
     public static HoldCheck Of(IEnumerable<WriteTarget> targets)
@@ -42,7 +45,10 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
         return new(
             all.Select(target => target.Obstacle).OfType<string>().FirstOrDefault(),
             [.. all.Select(target => target.Server).OfType<NfsServer>().Distinct()],
-            UsesCeph: false);
+            UsesCeph: false)
+        {
+            IsStoppedBySeal = all.TrueForAll(target => target.Obstacle is null || target.IsOverTcp),
+        };
     }
 
     /// <summary>The mounts that a process sees, with those of pNFS marked.</summary>
@@ -57,8 +63,9 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
             ? $"it has the host device {file.Path}"
             : null;
 
-    public static WriteTarget OfMount(MountEntry on) =>
-        OfMount(on.Mount.Type, on.Options) is { } why ? new(why) : new(null, NfsServer.Of(on.Mount.Type, on.Options));
+    public static WriteTarget OfMount(MountEntry on) => OfMount(on.Mount.Type, on.Options) is { } why
+        ? new(why) { IsOverTcp = TcpStorage.Has(on) }
+        : new(null, NfsServer.Of(on.Mount.Type, on.Options));
 
     /// <summary>Why a disk on this kind of mount prevents a hold; null if it does not.</summary>
     internal static string? OfMount(string type, IReadOnlyList<string> options) =>
@@ -109,6 +116,9 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
             return target.As($"its file {file.Path}");
         return FileNumbers.Of(file.Link)?.Device is { } device && !IsLocalDevice($"/sys/dev/block/{device}")
             ? new($"its block device {file.Path} is not a local disk")
+            {
+                IsOverTcp = TcpStorage.HasDevice($"/sys/dev/block/{device}"),
+            }
             : default;
     }
 

@@ -13,13 +13,14 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
     private readonly NfsLockRecovery _lockRecovery = new(time);
     private List<ChosenGuest> _chosen = [];
     private StorageFilter? _filter;
+    private StorageFilter? _seal;
 
     public ImmutableSortedSet<ResourceId> Resuming =>
         [.. _chosen.Where(guest => guest.Pause is { IsPaused: true }).Select(guest => guest.Id)];
 
     public bool IsAnyAlive => _chosen.Exists(guest => guest.IsAlive);
 
-    private List<ChosenGuest> Held => _chosen.FindAll(guest => !guest.IsMigrating);
+    private List<ChosenGuest> Held => _chosen.FindAll(guest => guest.IsHeld);
 
     /// <summary>Runs the steps of a hold that change nothing. This alone may be called from any thread.</summary>
     public void WarmUp()
@@ -44,8 +45,9 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
             var pause = _chosen.OfType<ChosenVm>().FirstOrDefault(guest => guest.Process == process)?.Pause
                 ?? new GuestPause(process, vm.Monitor, time);
             var isMigrating = migrating.Contains(vm.Id);
+            var isHeld = !isMigrating && check.Obstacle is null;
             chosen.Add(
-                new ChosenVm(vm.Id, process, check) { IsMigrating = isMigrating, Pause = isMigrating ? null : pause });
+                new ChosenVm(vm.Id, process, check) { IsMigrating = isMigrating, Pause = isHeld ? pause : null });
         }
 
         chosen.AddRange(
@@ -58,7 +60,7 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
         return [.. Held.Select(guest => guest.Id)];
     }
 
-    public void FreezeMigrating() => _chosen.FindAll(guest => guest.IsMigrating).ForEach(guest => guest.Freeze());
+    public void FreezeUnheld() => _chosen.FindAll(guest => !guest.IsHeld).ForEach(guest => guest.Freeze());
 
     public void Hold()
     {
@@ -75,14 +77,32 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
         _filter.Install();
     }
 
+    public void Seal(IReadOnlyList<int> clusterPorts)
+    {
+        if (_seal is not null || clusterPorts.Count == 0 || _chosen.TrueForAll(guest => guest.Check.Obstacle is null))
+            return;
+        log("a killed guest waits for its storage: blocking the connections that this host opens");
+        guests.HasUnseenWrites = true;
+        _seal = StorageFilter.Seal(settings.Name, clusterPorts);
+        _seal.Install();
+    }
+
     public void Verify()
     {
         _chosen.ForEach(guest => guest.Verify());
         _filter!.Verify();
+        _seal?.Verify();
     }
 
-    public bool IsAllElseGone() =>
-        guests.AreGone(_chosen.SelectMany(guest => guest.Secured).ToHashSet(), _filter!.Covers);
+    public bool IsAllElseGone()
+    {
+        var byFilter = _chosen.ToLookup(guest => guest.Check.Obstacle is null);
+        List<ChosenGuest> behindSeal = _seal is null ? [] : [.. byFilter[false]];
+        return guests.AreGone(
+            byFilter[true].Concat(behindSeal).SelectMany(guest => guest.Secured).ToHashSet(),
+            _filter!.Covers,
+            behindSeal.Select(guest => guest.Id).ToHashSet());
+    }
 
     public bool IsEmpty() => guests.AreGone();
 
@@ -92,6 +112,8 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
             _lockRecovery.Allow();
         _filter?.Lift();
         _filter = null;
+        _seal?.Lift();
+        _seal = null;
         _chosen.ForEach(guest => guest.Release());
         guests.HasUnseenWrites = false;
     }
@@ -99,6 +121,7 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
     public void Dispose()
     {
         _filter?.Dispose();
+        _seal?.Dispose();
         _lockRecovery.Dispose();
     }
 
@@ -106,6 +129,6 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
     {
         if (check.Obstacle is { } why)
             log($"{id} cannot be held: {why}");
-        return check.Obstacle is null;
+        return check.Obstacle is null || check.IsStoppedBySeal;
     }
 }

@@ -17,7 +17,11 @@ internal sealed class HoldKeeper(
     // A large guest takes a while to exit, and is as harmless meanwhile as it was before.
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(30);
 
+    // A seal also stops other programs, so a guest that exits promptly must not cause one.
+    private static readonly TimeSpan ExitTime = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
+    private IReadOnlyList<int> _clusterPorts = [];
     private TimeSpan _leaseUntil;
     private TimeSpan? _daemonHeardAt;
     private TimeSpan _endedAt;
@@ -52,7 +56,9 @@ internal sealed class HoldKeeper(
         if (Current is not { IsInPlace: true, End: not HoldEnd.Failed } || !Try(host.Verify))
             return false;
         var isWorthFeeding = Current.Phase == HoldPhase.Holding || (host.IsAnyAlive && bootTime() - _endedAt < KillTimeout);
-        return isWorthFeeding && host.IsAllElseGone();
+        if (!isWorthFeeding || host.IsAllElseGone())
+            return isWorthFeeding;
+        return bootTime() - Current.Since >= ExitTime && Try(() => host.Seal(_clusterPorts)) && host.IsAllElseGone();
     }
 
     /// <summary>Called after each feed. Releases or ends the hold.</summary>
@@ -85,17 +91,18 @@ internal sealed class HoldKeeper(
         var saved = load();
         var hold = GuestHold.Begin(saved?.State, bootTime());
         var end = WhyEnds(hold, saved);
+        _clusterPorts = saved?.ClusterPorts ?? [];
         Current = hold with { Phase = HoldPhase.Over, End = end ?? HoldEnd.NoGuest };
         Try(() =>
         {
             var permit = saved?.State.Permit;
-            var guests = end is null ? host.Choose(permit!.Guests, permit.Migrating) : [];
+            var guests = end is null ? host.Choose(permit!.Guests.Except(saved!.State.Spared), permit.Migrating) : [];
             var isNeeded = end is null && host.IsAnyAlive;
             if (isNeeded)
             {
                 Current = hold with { Guests = guests };
                 // Before the daemon kills them: the connections of a process that is exiting cannot be listed.
-                host.FreezeMigrating();
+                host.FreezeUnheld();
             }
 
             // Now, so that the daemon kills the other guests meanwhile, and sends no query to the held ones.

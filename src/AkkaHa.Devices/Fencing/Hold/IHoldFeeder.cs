@@ -1,4 +1,5 @@
 using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 
@@ -10,6 +11,9 @@ internal interface IHoldFeeder
 
     /// <summary>Whether the feeder's version can hold guests; null until it has answered.</summary>
     bool? CanHold { get; }
+
+    /// <summary>Whether the feeder would hold those of these guests that run. It touches no storage.</summary>
+    bool CanHoldAll(IReadOnlySet<ResourceId> guests);
 
     /// <summary>Shows the feeder that the daemon is alive, and passes on a lease that may release the hold.</summary>
     /// <param name="leaseUntil">The expiry of the last lease on CLOCK_BOOTTIME, without any extension.</param>

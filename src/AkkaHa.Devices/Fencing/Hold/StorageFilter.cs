@@ -30,13 +30,30 @@ internal sealed class StorageFilter(string name, IReadOnlyList<NfsServer> server
 
     private string Plain => $"akkaha-hold-{name}";
 
-    private IEnumerable<string> Rules =>
+    // Null unless this is a seal.
+    private IReadOnlyList<string>? SealRules { get; init; }
+
+    private IEnumerable<string> Rules => SealRules ??
         servers.Select(server => $"tcp dport {server.Port} drop").Distinct()
             .Concat(servers.Select(server => $"{Destination(server.Address)} tcp sport {ReservedPorts} drop"))
             .Concat(connections.Count == 0 ? [] : [$"tcp sport . tcp dport {{ {string.Join(", ", PortPairs)} }} drop"]);
 
     private IEnumerable<string> PortPairs =>
         connections.Select(socket => $"{socket.LocalPort} . {socket.RemotePort}").Distinct();
+
+    /// <summary>
+    /// A filter for all TCP connections that this host opens, whichever client has them. Those of the cluster keep
+    /// working, and so does a login to the host.
+    /// </summary>
+    public static StorageFilter Seal(string name, IReadOnlyList<int> clusterPorts)
+    {
+        var listening = TcpSocket.Tables.Select(table => $"/proc/net/{table}").Where(File.Exists)
+            .SelectMany(table => TcpSocket.Read(File.ReadLines(table))).Where(socket => socket.Listens);
+        var served = listening.Select(socket => socket.LocalPort).Union(clusterPorts);
+        var rule = $"tcp sport != {{ {string.Join(", ", served)} }} "
+            + $"tcp dport != {{ {string.Join(", ", clusterPorts)} }} drop";
+        return new(SealName(name), [], []) { SealRules = [rule] };
+    }
 
     /// <summary>Why this host could not install the rules; null if it could. Changes nothing.</summary>
     public static string? Problem()
@@ -55,7 +72,11 @@ internal sealed class StorageFilter(string name, IReadOnlyList<NfsServer> server
     }
 
     /// <summary>Whether a process that has died has left its table behind.</summary>
-    public static bool IsLeftOver(string name)
+    public static bool IsLeftOver(string name) => HasTable(name) || HasTable(SealName(name));
+
+    private static string SealName(string name) => name + "-seal";
+
+    private static bool HasTable(string name)
     {
         try
         {

@@ -16,7 +16,8 @@ internal sealed class UnheldGuests(FreezeKeeper keeper, IGuestGate host)
         if (keeper.Hold is not { Phase: HoldPhase.Holding } hold || hold.Since == _killedFor)
             return Task.CompletedTask;
         _killedFor = hold.Since;
-        return Task.WhenAll((keeper.State.Permit?.Guests ?? []).Except(hold.Guests).Select(KillAsync));
+        var unheld = (keeper.State.Permit?.Guests ?? []).Except(hold.Guests).Except(keeper.State.Spared);
+        return Task.WhenAll(unheld.Select(KillAsync));
     }
 
     private async Task KillAsync(ResourceId id)

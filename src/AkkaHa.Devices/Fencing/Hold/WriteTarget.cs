@@ -5,6 +5,10 @@ namespace AkkaHa.Devices.Fencing.Hold;
 /// <param name="Server">The NFS server that gets them, if any.</param>
 internal readonly record struct WriteTarget(string? Obstacle, NfsServer? Server = null)
 {
+    /// <summary>Whether they reach other hosts only through TCP connections that this host opens.</summary>
+    public bool IsOverTcp { get; init; }
+
     /// <summary>Completes an obstacle such as "on cifs" with what is there.</summary>
-    public WriteTarget As(string subject) => Obstacle is null ? this : new($"{subject} is {Obstacle}");
+    public WriteTarget As(string subject) =>
+        Obstacle is null ? this : this with { Obstacle = $"{subject} is {Obstacle}" };
 }

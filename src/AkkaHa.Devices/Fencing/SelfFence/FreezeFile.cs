@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
@@ -9,7 +10,11 @@ namespace AkkaHa.Devices.Fencing.SelfFence;
 /// <param name="State">The boot's state.</param>
 /// <param name="DaemonGrace">How long the feeder stands in for a daemon that is down.</param>
 /// <param name="Directories">Where the heartbeat areas are: directories and Ceph pools.</param>
-internal sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories);
+internal sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories)
+{
+    /// <summary>The TCP ports of the nodes, which a hold never blocks.</summary>
+    public IReadOnlyList<int> ClusterPorts { get; init; } = [];
+}
 
 /// <summary>Keeps a <see cref="SavedFreeze"/> for the rest of the boot.</summary>
 internal interface IFreezeStore
@@ -86,6 +91,12 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         writer.PutAll(permit.Migrating, id => writer.Write(id.ToString()));
         writer.Write(saved.State.Proposed.HoldLimit.Ticks);
         writer.Write(saved.State.GapEpoch);
+        // A feeder of 0.6.0 stops reading here.
+        WriteOverrun(writer, permit.Terms);
+        WriteOverrun(writer, saved.State.Proposed);
+        writer.Write(permit.AllowsOverrun);
+        writer.PutAll(permit.Unmanaged, id => writer.Write(id.ToString()));
+        writer.PutAll(saved.ClusterPorts, writer.Write);
     }
 
     private static SavedFreeze ReadWritesFirst(BinaryReader reader)
@@ -106,12 +117,45 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
     {
         var permit = new FreezePermit(
             new Session(reader.GetBoot(), reader.ReadInt64()), reader.GetGuid(), reader.GetPosition(),
-            ReadTerms(reader), reader.ReadInt32(), [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))]);
+            ReadTerms(reader), reader.ReadInt32(), ReadGuests(reader));
         var state = new FreezeState(ReadTerms(reader)) { Permit = permit, DeniedAsOf = reader.GetOptionalPosition() };
         var saved = new SavedFreeze(state, new TimeSpan(reader.ReadInt64()), [.. reader.GetAll(reader.ReadString)]);
-        var isOfEarlierVersion = reader.BaseStream.Position == reader.BaseStream.Length;
-        return isOfEarlierVersion ? saved : saved with { State = ReadHold(reader, state, permit) };
+        if (IsAtEnd(reader))
+            return saved;
+        saved = saved with { State = ReadHold(reader, state, permit) };
+        return IsAtEnd(reader) ? saved : ReadOverrun(reader, saved);
     }
+
+    private static bool IsAtEnd(BinaryReader reader) => reader.BaseStream.Position == reader.BaseStream.Length;
+
+    private static SavedFreeze ReadOverrun(BinaryReader reader, SavedFreeze saved)
+    {
+        var committed = ReadOverrun(reader, saved.State.Permit!.Terms);
+        var proposed = ReadOverrun(reader, saved.State.Proposed);
+        var permit = saved.State.Permit with
+        {
+            Terms = committed,
+            AllowsOverrun = reader.ReadBoolean(),
+            Unmanaged = ReadGuests(reader),
+        };
+        return saved with
+        {
+            State = saved.State with { Permit = permit, Proposed = proposed },
+            ClusterPorts = [.. reader.GetAll(reader.ReadInt32)],
+        };
+    }
+
+    private static void WriteOverrun(BinaryWriter writer, FreezeTerms terms)
+    {
+        writer.Write(terms.Overrun.Ticks);
+        writer.PutAll(terms.Spared, id => writer.Write(id.ToString()));
+    }
+
+    private static FreezeTerms ReadOverrun(BinaryReader reader, FreezeTerms terms) =>
+        terms with { Overrun = new(reader.ReadInt64()), Spared = ReadGuests(reader) };
+
+    private static ImmutableSortedSet<ResourceId> ReadGuests(BinaryReader reader) =>
+        [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))];
 
     private static FreezeState ReadHold(BinaryReader reader, FreezeState state, FreezePermit permit) => state with
     {
@@ -119,7 +163,7 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         {
             Terms = permit.Terms with { HoldLimit = new(reader.ReadInt64()) },
             AllowsHold = reader.ReadBoolean(),
-            Migrating = [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))],
+            Migrating = ReadGuests(reader),
         },
         Proposed = state.Proposed with { HoldLimit = new(reader.ReadInt64()) },
         GapEpoch = reader.ReadInt64(),

@@ -18,6 +18,9 @@ internal sealed record FreezeSettings(
 {
     /// <summary>For each storage without an area, the storage whose area stands in for it.</summary>
     internal ImmutableDictionary<string, string> RecordKeepers { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <inheritdoc cref="SavedFreeze.ClusterPorts" />
+    internal IReadOnlyList<int> ClusterPorts { get; init; } = [];
 }
 
 /// <summary>
@@ -44,6 +47,7 @@ internal sealed class FreezeKeeper
     private TimeSpan _tickedAt;
     private TimeSpan _awakeSince;
     private LogPosition? _endedAsOf;
+    private volatile bool _canHoldAll;
 
     /// <summary>Inherits the state of an earlier daemon of this boot, unless its terms were looser.</summary>
     public FreezeKeeper(
@@ -52,11 +56,13 @@ internal sealed class FreezeKeeper
         (_settings, _store, Heartbeat, _bootTime) = (settings, store, heartbeat, bootTime);
         _startedAt = _tickedAt = _awakeSince = bootTime();
         _state = Initial();
+        Overrun = new LeaseOverrun(() => _state.Overrun);
         var saved = store.Load()?.State;
         var isUsable = saved?.Permit?.Session.Boot == settings.Boot
             && (saved.Proposed.NeedsStorage || !_state.Proposed.NeedsStorage)
-            && saved.Proposed.Ttl <= settings.Lease.NodeTtl;
+            && saved.Proposed.Ttl <= settings.Lease.NodeTtl && saved.Proposed.Overrun <= settings.Lease.Overrun;
         _state = isUsable ? saved! : _state;
+        _canHoldAll = _state.Proposed.Overrun == TimeSpan.Zero;
         if (!Save(_state) && saved is not null && !isUsable)
             throw new InvalidOperationException(
                 $"{settings.Boot.Node} cannot start: its run directory is not writable.");
@@ -74,11 +80,21 @@ internal sealed class FreezeKeeper
     /// <summary>The present state.</summary>
     public FreezeState State => _state;
 
+    /// <summary>The terms to report to the CRM; null while the feeder may have a deadline that breaks them.</summary>
+    public FreezeTerms? Proposal =>
+        _state.Proposed is var terms && (Feeder is null || Overrun.IsAtMost(terms.Overrun)) ? terms : null;
+
+    internal LeaseOverrun Overrun { get; }
+
+    internal TimeSpan LongestOverrun => _settings.Lease.Overrun;
+
     /// <summary>Whether the guests in the permit may run now, with or without a lease.</summary>
     public bool KeepsGuests
     {
         get
         {
+            if (_state.Overrun > TimeSpan.Zero && _bootTime() < Overrun.Until)
+                return true;
             lock (_lock)
                 return _state.IsUnconditional || (_state.IsPermitted && (_bootTime() < _extendedUntil || IsWakingUp));
         }
@@ -102,6 +118,9 @@ internal sealed class FreezeKeeper
 
     /// <summary>Whether the feeder has confirmed that it extends the guests only after a write.</summary>
     internal bool FeederWritesFirst { get; init; }
+
+    /// <summary>Whether the feeder is known to leave <see cref="FreezeState.Spared"/> guests alone.</summary>
+    internal bool FeederSpares { get; init; }
 
     /// <inheritdoc cref="IHoldFeeder.Hold" />
     internal GuestHold? Hold => Feeder?.Hold;
@@ -159,6 +178,10 @@ internal sealed class FreezeKeeper
             Set(_state.Accept(permit));
             _endedAsOf = _state.DeniedAsOf is null ? null : _endedAsOf;
         }
+
+        // A migration begins with this permit, and its guest cannot be held.
+        if (!permit.Migrating.IsEmpty)
+            ProposeTerms();
     }
 
     /// <summary>A voter has answered a lease request.</summary>
@@ -211,6 +234,9 @@ internal sealed class FreezeKeeper
             Extend(guard);
         ProposeTerms();
         Heartbeat.Beat(permit, mayCreate: hasQuorum, () => Record(guard), read => OnRead(guard, permit, read));
+        // Last, because it inspects processes.
+        if (hasQuorum && MayOverrun(permit))
+            _canHoldAll = Feeder?.CanHoldAll(permit.Guests.Except(_state.Spared)) == true;
     }
 
     /// <summary>The denial that is still to be acknowledged, once no lease can open the gate again.</summary>
@@ -288,13 +314,26 @@ internal sealed class FreezeKeeper
             var mayWriteFirst = !areas.IsEmpty && FeederWritesFirst && _state.Permit is { AllowsWritesFirst: true };
             // A new daemon keeps what its predecessor has proposed, although its feeder may not have answered.
             var writesFirst = mayWriteFirst || _state.Proposed.WritesFirst;
-            var next = _state.Propose(
-                Initial().Proposed with { Areas = areas, HoldLimit = HoldLimit(), WritesFirst = writesFirst });
+            var next = _state.Propose(Initial().Proposed with
+            {
+                Areas = areas,
+                HoldLimit = HoldLimit(),
+                WritesFirst = writesFirst,
+                Overrun = NeedsOverrun() ? _settings.Lease.Overrun : TimeSpan.Zero,
+                Spared = Feeder is null || FeederSpares ? _state.Permit?.Unmanaged ?? [] : [],
+            });
             // The feeder and the next daemon must obey the terms before the CRM can commit them.
             if (!ReferenceEquals(next, _state) && Save(next))
                 _state = next;
         }
     }
+
+    // An operator who has turned the hold off wants the guests killed with the lease.
+    private bool MayOverrun(FreezePermit permit) => permit.AllowsOverrun
+        && _settings is { NeedsStorage: true, Lease: { Freezes: true, HoldLimit.Ticks: > 0, Overrun.Ticks: > 0 } };
+
+    private bool NeedsOverrun() =>
+        _state.Permit is { } permit && MayOverrun(permit) && (!_canHoldAll || !permit.Migrating.IsEmpty);
 
     private TimeSpan HoldLimit()
     {
@@ -315,5 +354,6 @@ internal sealed class FreezeKeeper
             Save(_state = next);
     }
 
-    private bool Save(FreezeState state) => _store.Save(new(state, _settings.DaemonGrace, _settings.Directories));
+    private bool Save(FreezeState state) =>
+        _store.Save(new(state, _settings.DaemonGrace, _settings.Directories) { ClusterPorts = _settings.ClusterPorts });
 }

@@ -50,7 +50,7 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
     {
         foreach (var guest in await host.ListAsync().ConfigureAwait(false))
         {
-            if (guest.Id is not { } id || HasLease || IsOwned(id))
+            if (guest.Id is not { } id || HasLease || IsOwned(id) || !IsFenced(guest))
                 continue;
             var isBeforeFirstLease = guard.Until <= _startedAt;
             if (!(await host.KillAsync(id).ConfigureAwait(false)).IsGone || guest.SeemsGone)
@@ -65,6 +65,8 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
         await host.FindStrangersAsync().ConfigureAwait(false);
     }
 
+    private bool IsFenced(RunningGuest guest) => guest.Id is not { } id || !keeper.State.Spared.Contains(id);
+
     private bool IsOwned(ResourceId id) =>
         keeper.Hold is { IsInPlace: true } hold ? hold.Guests.Contains(id) : IsPermitted(id);
 
@@ -72,9 +74,10 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
     private bool IsPermitted(ResourceId id) => keeper.State.Permit?.Guests.Contains(id) == true;
 
     private async Task<bool> IsEmptyAsync() =>
-        (await host.FindStrangersAsync().ConfigureAwait(false)).Count == 0
-        && (await host.ListAsync().ConfigureAwait(false)).Count == 0
+        !(await host.FindStrangersAsync().ConfigureAwait(false)).Any(IsFenced)
+        && !(await host.ListAsync().ConfigureAwait(false)).Any(IsFenced)
         && keeper.OpenDenial() is not null
         && !HasLease
-        && (await host.CloseGateAsync("this node is denied", DrainTimeout).ConfigureAwait(false)).AllDead;
+        && (await host.CloseGateAsync("this node is denied", DrainTimeout, keeper.State.Spared).ConfigureAwait(false))
+            .AllDead;
 }

@@ -22,7 +22,8 @@ internal interface IGuestGate
     /// </summary>
     /// <param name="reason">Why, for the log: <c>lease ended</c>.</param>
     /// <param name="timeout">How long to keep trying.</param>
-    Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout);
+    /// <param name="spared">The guests that are left running, and whose writes are not awaited.</param>
+    Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout, IReadOnlySet<ResourceId>? spared = null);
 
     /// <summary>Kills a guest and waits until it is gone.</summary>
     Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default);

@@ -6,7 +6,6 @@ namespace AkkaHa.Devices.Fencing.SelfFence;
 /// <inheritdoc cref="ILeaseGuard" />
 internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 {
-    private const long NanosPerTick = 100;
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FrozenSleep = TimeSpan.FromMilliseconds(200);
@@ -17,6 +16,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly SemaphoreSlim _expiryLock = new(1, 1);
     private readonly IGuestGate _vmHost;
     private readonly UnheldGuests? _unheld;
+    private readonly LeaseOverrun _overrun;
     private readonly ILeaseFile _file;
     private readonly IDeadlineFeeder? _feeder;
     private readonly Func<TimeSpan> _bootTime;
@@ -57,6 +57,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _ttl = terms.NodeTtl;
         _vmHost = vmHost;
         _unheld = freeze is null ? null : new UnheldGuests(freeze, vmHost);
+        _overrun = freeze?.Overrun ?? new LeaseOverrun(() => TimeSpan.Zero);
         _file = file;
         _feeder = feeder;
         _bootTime = bootTime;
@@ -121,7 +122,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <inheritdoc />
     public async Task ExtendAsync(TimeSpan until)
     {
-        if (_feeder is null)
+        if (_feeder is null && Freeze is not { State.Overrun.Ticks: > 0 })
             return;
         using (var timeout = new CancellationTokenSource(FrozenSleep, _time))
         {
@@ -134,7 +135,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
         try
         {
-            await _feeder.SendDeadlineAsync(Math.Max(until.Ticks, Until.Ticks) * NanosPerTick).ConfigureAwait(false);
+            await _overrun.SendAsync(_feeder, until > Until ? until : Until).ConfigureAwait(false);
         }
         finally
         {
@@ -168,7 +169,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
         // The watchdog comes first. A gate that stays open past the feeder's deadline would get the node reset, while a
         // gate that opens late costs only a moment.
-        if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
+        if (!await _overrun.SendAsync(_feeder, until).ConfigureAwait(false))
             return $"{Boot.Node}: the watchdog feeder did not accept the deadline; "
                 + "the lease is not used until it does.";
         try
@@ -221,7 +222,8 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     {
         // Raise the feeder's limit, which otherwise keeps a late deadline of this daemon from extending the next
         // daemon's short leases.
-        if (_feeder is not null && !await _feeder.AllowAsync(ttl + _ttl).ConfigureAwait(false))
+        var limit = ttl + _ttl + (Freeze?.LongestOverrun ?? TimeSpan.Zero);
+        if (_feeder is not null && !await _feeder.AllowAsync(limit).ConfigureAwait(false))
             return $"{Boot.Node}: the watchdog feeder did not accept a longer lease.";
         lock (_state)
             _terms = _terms with { NodeTtl = ttl, RestartsAt = _bootTime() };
@@ -275,7 +277,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
     private async Task<string?> PersistShorterLeaseAsync(TimeSpan until)
     {
-        if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
+        if (!await _overrun.SendAsync(_feeder, until).ConfigureAwait(false))
             return "the watchdog feeder did not accept the new deadline";
         try
         {
@@ -376,8 +378,8 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         try
         {
             // Some hypervisors list only what they have started.
-            return (await _vmHost.ListAsync().ConfigureAwait(false)).Any(guest => guest.Id is not null)
-                || (await _vmHost.FindStrangersAsync().ConfigureAwait(false)).Count > 0;
+            return (await _vmHost.ListAsync().ConfigureAwait(false)).Any(IsFenced)
+                || (await _vmHost.FindStrangersAsync().ConfigureAwait(false)).Any(IsFenced);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -385,11 +387,13 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
+    private bool IsFenced(RunningGuest guest) => guest.Id is { } id && Freeze?.State.Spared.Contains(id) != true;
+
     private async Task<GateClosed> CloseAsync(string reason)
     {
         try
         {
-            return await _vmHost.CloseGateAsync(reason, KillTimeout).ConfigureAwait(false);
+            return await _vmHost.CloseGateAsync(reason, KillTimeout, Freeze?.State.Spared).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -21,10 +21,19 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
     private volatile CommittedDenials _denials = CommittedDenials.None;
     private TaskCompletionSource _nextBeat = new();
 
+    /// <summary>Asks for a beat before the next regular one, since a failover waits for it.</summary>
+    public Action? OnNewDenial { get; set; }
+
     private IEnumerable<AreaHistory> Histories => Volatile.Read(ref _histories).Values;
 
     /// <summary>This node's replica has a new committed state.</summary>
-    public void Follow(ClusterState committed, LogPosition position) => _denials = _denials.Follow(committed, position);
+    public void Follow(ClusterState committed, LogPosition position)
+    {
+        var before = _denials;
+        _denials = before.Follow(committed, position);
+        if (_denials.Nodes.Keys.Any(node => !before.Nodes.ContainsKey(node)))
+            OnNewDenial?.Invoke();
+    }
 
     /// <summary>The position of a node's final denial; null if it may still return with its guests.</summary>
     public LogPosition? FinalDenialOf(NodeName node) =>
@@ -60,7 +69,7 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
         if (entry?.Freeze is not { } terms || denial?.Index != answer.Question.DenialIndex)
             return answer;
 
-        var bound = settings.Bound(entry.Terms with { NodeTtl = terms.Ttl });
+        var bound = settings.Bound((entry.Terms with { NodeTtl = terms.Ttl }).With(terms));
         var remaining = In(terms).Min(area => area.BoundSince(entry, denial)) + bound - bootTime();
         return answer with
         {
@@ -82,6 +91,7 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
     /// <summary>Releases the storages.</summary>
     public void Close()
     {
+        OnNewDenial = null;
         foreach (var channel in _channels)
             channel.Area.Close();
     }
@@ -100,14 +110,30 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
             var name = channel.Area.Storage;
             HeartbeatRecord? Next() =>
                 _histories.GetValueOrDefault(name)?.WithDenials(record(), Denials(), permit.Slot);
-            _ = channel.BeatAsync(permit, mayCreate ? newId : null, Next, read =>
+            void OnRead(AreaRead read)
             {
                 var history = AreaHistory.After(_histories.GetValueOrDefault(name), read)
                     .Count(Denials(), permit.Slot, read.Ended);
                 ImmutableInterlocked.Update(ref _histories, all => all.SetItem(name, history));
                 onRead(read);
-            });
+            }
+
+            _ = RepeatAsync(
+                () => channel.BeatAsync(permit, mayCreate ? newId : null, Next, OnRead),
+                () => _histories.GetValueOrDefault(name)?.IsBehind(Denials()) == true);
         }
+    }
+
+    // A failover waits for a new denial, which takes a write of each copy and one more read.
+    private async Task RepeatAsync(Func<Task> beat, Func<bool> isBehind)
+    {
+        const int BeatsForDenial = 3;
+        var began = bootTime();
+        await beat().ConfigureAwait(true);
+        // On a slow storage, these would still be running when the next regular beat begins.
+        bool HasTime() => bootTime() - began < AreaHistory.Interval / 4;
+        for (var count = 1; count < BeatsForDenial && isBehind() && HasTime(); count++)
+            await beat().ConfigureAwait(true);
     }
 
     /// <summary>

@@ -68,7 +68,7 @@ internal sealed class DeniedGuests(
         try
         {
             var vms = Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, time);
-            foreach (var vm in vms.Where(vm => vm.Process.Stat.HasMemory))
+            foreach (var vm in vms.Where(vm => vm.Process.Stat.HasMemory && !state.Spared.Contains(vm.Id)))
             {
                 Volatile.Write(ref _killedAtTicks, HostClock.BootTime().Ticks);
                 if (WatchedProcess.Open(vm.Process.Id)?.Kill() == true)

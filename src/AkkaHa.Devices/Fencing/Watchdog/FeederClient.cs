@@ -43,6 +43,9 @@ internal sealed class FeederClient(
     /// <inheritdoc cref="FreezeKeeper.FeederWritesFirst" />
     public bool WritesFirst { get; private set; }
 
+    /// <inheritdoc cref="FreezeKeeper.FeederSpares" />
+    public bool Spares { get; private set; }
+
     /// <summary>
     /// Starts the feeder, which arms the watchdog, unless an earlier daemon of this boot has started one.
     /// </summary>
@@ -186,6 +189,7 @@ internal sealed class FeederClient(
         await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
         (ArmedTimeout, _isReleased) = (status.Timeout, status.Reason == FeedDecision.Released.Reason);
         WritesFirst = await InsistAsync("can write-first", cancellationToken).ConfigureAwait(false) == "ok";
+        Spares = await InsistAsync("can spare", cancellationToken).ConfigureAwait(false) == "ok";
         return status;
     }
 

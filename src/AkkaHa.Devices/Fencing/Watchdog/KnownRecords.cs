@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Host;
 
@@ -73,10 +74,10 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     }
 
     /// <summary>Whether any guest may be alive. Throws if the records cannot be read.</summary>
-    public bool MayAnyBeAlive()
+    public bool MayAnyBeAlive(IReadOnlySet<ResourceId>? except = null)
     {
-        if (GuestRecords.HasAny(runDirectory)
-            || (secondDirectory is not null && GuestRecords.HasAny(secondDirectory)))
+        if (GuestRecords.HasAny(runDirectory, except)
+            || (secondDirectory is not null && GuestRecords.HasAny(secondDirectory, except)))
             _sawAny = true;
         else if (_sawAny && (secondDirectory is null || StaysIntact()))
             _sawAny = false;

@@ -65,7 +65,7 @@ internal sealed class WatchdogFeeder : IDisposable
         _isReleased = settings.StartsReleased;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
         _records = new KnownRecords(settings.RunDirectory, settings.SecondDirectory);
-        _guests = new HostGuests(settings, _copies, _records);
+        _guests = new HostGuests(settings, _copies, _records, Time);
         _standIn = new DaemonStandIn(
             new FreezeFile(settings.RunDirectory), location => HeartbeatLocation.Open(location, Time),
             HostClock.BootTime, Extend);
@@ -427,7 +427,7 @@ internal sealed class WatchdogFeeder : IDisposable
                     _withheldUntil = HostClock.BootTime() + lasts;
                 MeasureReset();
                 return "ok";
-            case ["can", "uninstall" or "hold-containers" or "write-first"]:
+            case ["can", "uninstall" or "hold-containers" or "write-first" or "spare"]:
                 return "ok";
             case ["uninstall"]:
                 return Release(isFinal: true);

@@ -46,6 +46,9 @@ internal abstract class DriverType(string name)
     /// <summary>How long its platform lets a guest shut down by default; zero if it has no such limit.</summary>
     public virtual TimeSpan StopTimeout => TimeSpan.Zero;
 
+    /// <summary>How long the HA of its platform waits for a silent host; zero if the platform has none.</summary>
+    public virtual TimeSpan SilentGrace => TimeSpan.Zero;
+
     /// <summary>The accelerator that the node's settings give its guests; null if they give none.</summary>
     public virtual string? AcceleratorOf(DriverNode node) => null;
 

@@ -58,8 +58,10 @@ internal sealed class GuestRecords
     }
 
     /// <summary>Whether a directory has any record. Its guest has no known process, so it may be alive.</summary>
-    public static bool HasAny(string directory) =>
-        Directory.Exists(directory) && Directory.EnumerateFiles(directory, "*" + Suffix).Any();
+    public static bool HasAny(string directory, IEnumerable<ResourceId>? except = null) =>
+        Directory.Exists(directory)
+        && Directory.EnumerateFiles(directory, "*" + Suffix)
+            .Except((except ?? []).Select(id => PathIn(directory, id))).Any();
 
     /// <summary>Records a stopped guest that is about to start. If this throws, no record is kept.</summary>
     /// <exception cref="IOException">No copy can be written, so a later daemon would not find the guest.</exception>

@@ -18,6 +18,8 @@ internal static class FreezeMapping
         Areas = { terms.Areas.Select(area => area.ToWire()) },
         HoldLimitTicks = terms.HoldLimit.Ticks,
         WritesFirst = terms.WritesFirst,
+        OverrunTicks = terms.Overrun.Ticks,
+        Spared = { terms.Spared.Select(id => id.ToString()) },
     };
 
     public static FreezeTerms FromWire(this FreezeTermsPb? wire) => wire is null
@@ -26,6 +28,8 @@ internal static class FreezeMapping
         {
             HoldLimit = new TimeSpan(wire.HoldLimitTicks),
             WritesFirst = wire.WritesFirst,
+            Overrun = new TimeSpan(wire.OverrunTicks),
+            Spared = [.. wire.Spared.Select(ResourceId.Parse)],
         };
 
     public static LogPositionPb ToWire(this LogPosition at) => new() { Epoch = at.Epoch, Index = at.Index };
@@ -51,6 +55,8 @@ internal static class FreezeMapping
         Storages = { permit.Storages },
         AllowsHold = permit.AllowsHold,
         AllowsWritesFirst = permit.AllowsWritesFirst,
+        AllowsOverrun = permit.AllowsOverrun,
+        Unmanaged = { permit.Unmanaged.Select(id => id.ToString()) },
         Migrating = { permit.Migrating.Select(id => id.ToString()) },
     };
 
@@ -62,6 +68,8 @@ internal static class FreezeMapping
         Storages = [.. wire.Storages],
         AllowsHold = wire.AllowsHold,
         AllowsWritesFirst = wire.AllowsWritesFirst,
+        AllowsOverrun = wire.AllowsOverrun,
+        Unmanaged = [.. wire.Unmanaged.Select(ResourceId.Parse)],
         Migrating = [.. wire.Migrating.Select(ResourceId.Parse)],
     };
 }

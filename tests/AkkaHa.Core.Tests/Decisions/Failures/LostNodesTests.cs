@@ -56,7 +56,7 @@ public sealed class LostNodesTests
     }
 
     [Fact]
-    public void A_node_that_was_downed_is_lost_at_once() =>
+    public void Without_a_tolerance_a_node_that_was_downed_is_lost_at_once() =>
         Assert.Single(Lost(leftFor: TimeSpan.Zero, ledFor: TimeSpan.Zero, downed: true));
 
     [Theory]
@@ -75,6 +75,42 @@ public sealed class LostNodesTests
         Assert.Single(Lost(leftFor: TimeSpan.Zero, ledFor: TimeSpan.Zero, restartTtl: TimeSpan.FromMinutes(1), isOff: true));
         Assert.Empty(Lost(leftFor: TimeSpan.Zero, ledFor: TimeSpan.Zero, restartTtl: TimeSpan.FromMinutes(1)));
     }
+
+    [Fact]
+    public void A_CRM_never_declares_its_own_host_lost()
+    {
+        var self = Cluster.Node(3);
+        var seen = _cluster.Seen() with { Now = Now, Epoch = new(1, self, 1) };
+        seen = seen with
+        {
+            Members = seen.Members.Remove(self),
+            HeardAt = seen.HeardAt.Clear(),
+            Absences = seen.Absences.SetItem(self, new Absence(TimeSpan.Zero, Downed: true)),
+        };
+
+        Assert.Empty(LostNodes.Decide(_cluster.State, seen, _cluster.Manager));
+        Assert.Single(
+            LostNodes.Decide(_cluster.State, seen with { Epoch = new(1, Cluster.Node(1), 1) }, _cluster.Manager));
+    }
+
+    [Fact]
+    public void A_member_is_silent_only_while_the_CRM_could_have_heard_it()
+    {
+        var (node, limit) = (Cluster.Node(3), ManagerSettings.Default.SilenceLimit);
+        var seen = _cluster.Seen() with { Now = Now };
+        seen = seen with { HeardAt = seen.HeardAt.SetItem(node, TimeSpan.Zero) };
+
+        Assert.False((seen with { ListeningSince = Now - limit + Moment }).IsSilent(node, limit));
+        Assert.True((seen with { ListeningSince = Now - limit }).IsSilent(node, limit));
+    }
+
+    [Theory]
+    [InlineData(34.9, false)]
+    [InlineData(35, true)]
+    public void A_downed_node_is_lost_after_the_tolerance(double seconds, bool isLost) => Assert.Equal(
+        isLost,
+        Lost(TimeSpan.FromSeconds(seconds), ledFor: TimeSpan.Zero, downed: true, tolerance: TimeSpan.FromSeconds(35))
+            .Any());
 
     [Fact]
     public void Only_awaited_nodes_are_checked()
@@ -102,7 +138,9 @@ public sealed class LostNodesTests
         Assert.Equal("not fenced while it is reachable", LostNodes.WaitsFor(back, isMember: true));
     }
 
-    private IEnumerable<LoseNode> Lost(TimeSpan leftFor, TimeSpan ledFor, bool downed = false, TimeSpan? restartTtl = null, bool isOff = false)
+    private IEnumerable<LoseNode> Lost(
+        TimeSpan leftFor, TimeSpan ledFor, bool downed = false, TimeSpan? restartTtl = null, bool isOff = false,
+        TimeSpan tolerance = default)
     {
         var left = Cluster.Node(3);
         var seen = _cluster.Seen();
@@ -116,6 +154,6 @@ public sealed class LostNodesTests
         };
         var node = _cluster.State.Nodes[left];
         var state = restartTtl is { } ttl ? _cluster.State.With(node with { Terms = node.Terms with { NodeTtl = ttl, RestartsAt = TimeSpan.Zero } }) : _cluster.State;
-        return LostNodes.Decide(state, seen, _cluster.Manager).OfType<LoseNode>();
+        return LostNodes.Decide(state, seen, _cluster.Manager with { SilentGrace = tolerance }).OfType<LoseNode>();
     }
 }

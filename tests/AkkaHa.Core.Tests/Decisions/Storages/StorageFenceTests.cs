@@ -177,7 +177,7 @@ public sealed class StorageFenceTests
 
     private static Cluster Running(Func<ResourceDefinition, ResourceDefinition>? edit = null, bool hasManualTools = false)
     {
-        var cluster = new Cluster(3, hasManualTools: hasManualTools);
+        var cluster = new Cluster(3, hasManualTools: hasManualTools) { Epoch = new(1, Cluster.Node(2), 1) };
         var guest = Cluster.Definition(1) with { Disks = [_image] };
         cluster.Give(new EnableExemptions());
         Assert.Equal("pve1", cluster.Add(1, edit?.Invoke(guest) ?? guest, on: 1).Run().Where(1));

@@ -116,7 +116,8 @@ public sealed class ContainerHoldTests : IAsyncLifetime, IDisposable
     {
         var check = new HoldCheck(null, [new NfsServer(IPAddress.Loopback, 2049)], UsesCeph: false);
         var feeder = new FeederSettings("none", Real.Patience, _folder.Path, _folder.Path);
-        var guests = new HostGuests(feeder, new(new TraitFile(_folder.Path)), new(_folder.Path, null));
+        var guests = new HostGuests(
+            feeder, new(new TraitFile(_folder.Path)), new(_folder.Path, null), TimeProvider.System);
         await Real.EventuallyAsync(() => guests.AreGone(), areGone => areGone, "an empty host");
 
         guests.HasUnseenWrites = new ChosenContainer(_container, check).MayLeaveWrites;

@@ -35,6 +35,22 @@ public sealed class ContainerStorageTests : IDisposable
     }
 
     [Theory]
+    [InlineData("rbd/0/block/rbd0", "", true)]
+    [InlineData(Iscsi, "iscsi_tcp", true)]
+    [InlineData(Iscsi, "bnx2i", false)]
+    [InlineData("pci0000:00/host3/rport-3:0-0/target3:0:0/3:0:0:1/block/sdb", "qla2xxx", false)]
+    public void A_packet_filter_stops_only_the_writes_that_the_kernel_sends_by_TCP(
+        string disk, string driver, bool stops)
+    {
+        var adapter = Directory.CreateDirectory(_sysfs["devices/platform/host3/scsi_host/host3"]);
+        File.WriteAllText($"{adapter}/proc_name", driver + "\n");
+        var device = Directory.CreateDirectory(_sysfs[$"devices/{disk}/device"]).Parent!.FullName;
+        Publish(Mapping("dm-2", "LVM-volume", device));
+
+        Assert.Equal(stops, Of(_volume).IsOverTcp);
+    }
+
+    [Theory]
     [InlineData("/srv", null)]
     [InlineData("/var/lib/lxc/200/rootfs", "another host may share")]
     public void A_local_disk_that_the_host_has_mounted_for_itself_is_its_own(string point, string? reason)

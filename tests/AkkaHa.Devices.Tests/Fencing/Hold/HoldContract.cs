@@ -128,6 +128,36 @@ public abstract class HoldContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_spared_guest_keeps_writing_after_a_denial_and_the_host_is_not_reset()
+    {
+        var terms = _state.Proposed with { Spared = [Id] };
+        Save((_state with { Proposed = terms, Permit = _state.Permit! with { Terms = terms } }).Deny(new(2, 4)));
+        await ReleaseAsync();
+
+        await _feeder.SendLeaseAsync(await SendDeadlineAsync(TimeSpan.Zero));
+        await Real.EventuallyAsync(() => _feeder.TryStatusAsync(), status => status?.Reason == "no-guests", "the feed");
+        await _watchdog.FedAsync(times: 6);
+
+        await WritesAsync();
+        Assert.False(_watchdog.HasFired);
+    }
+
+    [Fact]
+    public void The_daemon_knows_in_advance_which_guests_can_be_held()
+    {
+        var time = new SteppedTime();
+        var survey = new HoldSurvey(Complete(new("none", WatchdogTimeout, RunDirectory, RunDirectory)), time);
+        HashSet<ResourceId> withScripted = [Id, ResourceId.Vm(132)];
+
+        // A guest without a known process may be starting.
+        Assert.True(survey.CanHoldAll(withScripted));
+        time.Seconds += 5;
+
+        Assert.False(survey.CanHoldAll(withScripted));
+        Assert.True(survey.CanHoldAll(new HashSet<ResourceId> { Id }));
+    }
+
+    [Fact]
     public async Task A_held_guest_that_dies_has_crashed_and_the_host_is_not_reset()
     {
         var exit = new TaskCompletionSource<GuestExit>();
@@ -244,5 +274,14 @@ public abstract class HoldContract : IAsyncLifetime
             ?.Contains($"watchdog-feeder\0--device\0{_watchdog.Device}", StringComparison.Ordinal) == true;
         foreach (var feeder in ProcessStat.ReadAll().Where(IsFeeder).Select(process => WatchedProcess.Open(process.Id)))
             await (feeder?.KillAndWaitAsync(Real.Patience, Real.Time) ?? Task.FromResult(true));
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
     }
 }

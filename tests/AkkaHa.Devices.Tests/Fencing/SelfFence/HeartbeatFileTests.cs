@@ -119,6 +119,21 @@ public sealed class HeartbeatFileTests : IDisposable
         Assert.Equal(LeaseSettings.Default.NodeTtl, now);
     }
 
+    [Fact]
+    public void The_next_daemon_and_the_feeder_read_the_overrun_and_the_spared_guests()
+    {
+        var (file, state) = Saved(needsStorage: true);
+        var committed = state.Proposed with { Overrun = TimeSpan.FromSeconds(32), Spared = [ResourceId.Vm(100)] };
+        var permit = state.Permit! with { Terms = committed, AllowsOverrun = true, Unmanaged = committed.Spared };
+
+        file.Save(new SavedFreeze(state with { Permit = permit }, TimeSpan.Zero, []) { ClusterPorts = [4400, 4401] });
+
+        var saved = file.Load()!;
+        Assert.True(permit.SaysTheSameAs(saved.State.Permit!));
+        Assert.Equal(state.Proposed, saved.State.Proposed);
+        Assert.Equal([4400, 4401], saved.ClusterPorts);
+    }
+
     private (FreezeFile File, FreezeState State) Saved(bool needsStorage)
     {
         var terms = new FreezeTerms(1, needsStorage, LeaseSettings.Default.NodeTtl, [_id])

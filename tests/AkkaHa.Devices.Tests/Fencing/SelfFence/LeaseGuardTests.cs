@@ -482,7 +482,7 @@ public sealed class LeaseGuardTests : IDisposable
             return true;
         }
 
-        public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
+        public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout, IReadOnlySet<ResourceId>? spared = null)
         {
             BeforeClosing?.Invoke();
             OpenUntil = null;
