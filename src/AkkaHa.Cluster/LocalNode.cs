@@ -44,6 +44,13 @@ internal sealed class LocalNode(NodeContext context)
     /// <summary>Whether a node has begun to miss link probes. It may count as answering for a second more.</summary>
     public bool IsMissing(NodeName other) => context.Witness?.IsMissing(other) == true;
 
+    /// <summary>The nodes that are answering link probes, but only over links that are slow or lose frames.</summary>
+    public IEnumerable<NodeName> Degraded =>
+        Nodes.Keys.Where(other => other != Self && context.Witness?.IsDegraded(other) == true && !IsMissing(other));
+
+    /// <summary>The round trip to a node if its link is slow; otherwise zero.</summary>
+    public TimeSpan DelayOf(NodeName other) => context.Witness?.DelayOf(other) ?? TimeSpan.Zero;
+
     /// <summary>Whether a node is currently answering link probes.</summary>
     public bool IsAnswering(NodeName other) => Reachability.IsAnswering(HasAnswered(other), IsMissing(other));
 

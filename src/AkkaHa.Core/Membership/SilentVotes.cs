@@ -42,12 +42,18 @@ internal static class SilentVotes
                 + "Check whether that disk is full, read-only or broken";
         }
 
-        var losesFrames = reports.SelectMany(report => report.Problems)
-            .Any(problem => problem.Kind == ProblemKinds.LinkMtu && problem.Subject == node.Value);
-        var advice = losesFrames
-            ? "A link to it loses large frames: check the MTU of every port on the way"
-            : "Check whether the disk of its akkaha.data-directory is hung, full or broken, or the host is overloaded";
         return $"{node} is reachable, but its replica of the state log does not respond, so its vote does not count. "
-            + advice;
+            + Advice(node, reports);
+    }
+
+    private static string Advice(NodeName node, IEnumerable<NodeReport> reports)
+    {
+        var kinds = reports.SelectMany(report => report.Problems).Where(problem => problem.Subject == node.Value)
+            .Select(problem => problem.Kind).ToHashSet();
+        if (kinds.Contains(ProblemKinds.LinkMtu))
+            return "A link to it loses large frames: check the MTU of every port on the way";
+        return kinds.Contains(ProblemKinds.LinkDegraded)
+            ? "A link to it is slow or loses frames: check the network"
+            : "Check whether the disk of its akkaha.data-directory is hung, full or broken, or the host is overloaded";
     }
 }

@@ -35,7 +35,7 @@ internal sealed class ConnectionKeeper : ReceiveActor
                 _stalls.TryGetValue(stalled.Member, out var before) ? before : null,
                 connections.IsFlowing(stalled.Member), now);
             _stalls[stalled.Member] = stall;
-            if (!stall.NeedReconnect)
+            if (!stall.NeedReconnect || stall.MayCatchUp(connections.DelayOf(stalled.Member)))
                 return;
             _stalls.Remove(stalled.Member);
             connections.Reconnect(stalled.Member);

@@ -20,6 +20,8 @@ internal sealed class NodeAssociation : AssociationHandle
     // The last message gives the reason for closing, so it should arrive.
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan TuneInterval = TimeSpan.FromSeconds(1);
+
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly long _maximumPayloadBytes;
@@ -29,6 +31,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private readonly Func<TimeSpan> _clock;
     private volatile bool _isClosing;
     private long _receivedAt;
+    private (TimeSpan? Delay, TimeSpan At) _tuned;
 
     public NodeAssociation(
         Address local, Address remote, Socket socket, Stream stream, long maximumPayloadBytes, Func<TimeSpan> clock)
@@ -47,6 +50,9 @@ internal sealed class NodeAssociation : AssociationHandle
 
     /// <summary>Returns the message to send before closing, or null.</summary>
     public Func<ByteString?> ClosingMessage { get; init; } = () => null;
+
+    /// <summary>Returns the round trip to the peer if its link is slow, and otherwise zero.</summary>
+    public Func<Handshake, TimeSpan> DelayOf { get; init; } = _ => TimeSpan.Zero;
 
     /// <summary>The peer's handshake; null until it arrives.</summary>
     public Handshake? Peer { get; private set; }
@@ -159,6 +165,17 @@ internal sealed class NodeAssociation : AssociationHandle
         return BinaryPrimitives.ReadUInt32LittleEndian(header);
     }
 
+    private void FollowDelay()
+    {
+        var now = _clock();
+        if (Peer is null || now - _tuned.At < TuneInterval)
+            return;
+        var delay = DelayOf(Peer);
+        if (delay != _tuned.Delay)
+            TcpTuning.AllowFor(_socket, delay);
+        _tuned = (delay, now);
+    }
+
     private async Task WriteAll()
     {
         try
@@ -173,6 +190,7 @@ internal sealed class NodeAssociation : AssociationHandle
                     writer.Write(payload.Span);
                 }
 
+                FollowDelay();
                 await writer.FlushAsync(_end.Token).ConfigureAwait(false);
             }
 

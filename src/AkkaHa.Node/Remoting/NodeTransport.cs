@@ -6,6 +6,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaHa.Cluster;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
 using Google.Protobuf;
@@ -49,6 +50,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     private readonly string _host;
     private readonly TimeSpan _dialTimeout;
     private readonly MutualTls? _tls;
+    private readonly NodeContext? _node;
     private readonly TaskCompletionSource<IAssociationEventListener> _listener =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<Task, NodeAssociation> _open = [];
@@ -70,6 +72,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         _connections = new ConnectionLog(_log, () => system.Scheduler.MonotonicClock);
         _host = config.GetString("hostname");
         _dialTimeout = config.GetTimeSpan("dial-timeout");
+        _node = system.Settings.Setup.Get<NodeSetup>() is { HasValue: true } setup ? setup.Value.Node : null;
         if (config.GetString("tls.certificate") is { Length: > 0 } certificate)
         {
             var files = new CertificateFiles(
@@ -104,13 +107,14 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         {
             var ip = await NodeAddresses.ResolveAsync(remoteAddress.Host).ConfigureAwait(false);
             socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            TcpTuning.Apply(socket);
-            using (var dial = Within(_dialTimeout))
+            var delay = DelayOf(remoteAddress);
+            TcpTuning.Apply(socket, delay);
+            using (var dial = Within(_dialTimeout + (2 * delay)))
                 await socket.ConnectAsync(new IPEndPoint(ip, remoteAddress.Port!.Value), dial.Token).ConfigureAwait(false);
             Stream stream = new NetworkStream(socket);
             if (_tls is not null)
             {
-                using var handshake = Within(TlsTimeout);
+                using var handshake = Within(TlsTimeout + (2 * delay));
                 stream = await _tls.ConnectAsync(stream, remoteAddress.Host, handshake.Token, remoteAddress.Port.Value)
                     .ConfigureAwait(false);
             }
@@ -142,6 +146,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         var isReceiving = connections.Exists(c => System.Scheduler.MonotonicClock - c.ReceivedAt < FlowPause);
         return isReceiving && !connections.Exists(c => c.IsBlocked);
     }
+
+    public TimeSpan DelayOf(Address peer) => DelayOf(peer.Host, peer.Port);
 
     public void Reconnect(Address peer)
     {
@@ -185,9 +191,11 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         var from = (IPEndPoint)socket.RemoteEndPoint!;
         try
         {
-            TcpTuning.Apply(socket);
+            // Nodes usually share one port number. The handshake names the peer later.
+            var delay = DelayOf(HostText.Bracketed(from.Address.ToString()), _address!.Port);
+            TcpTuning.Apply(socket, delay);
             Stream stream = new NetworkStream(socket);
-            using (var handshake = Within(TlsTimeout))
+            using (var handshake = Within(TlsTimeout + (2 * delay)))
             {
                 if (await SpeaksTls(socket, handshake.Token).ConfigureAwait(false) != (_tls is not null))
                     throw await RefuseTlsMismatch(stream, handshake.Token).ConfigureAwait(false);
@@ -239,6 +247,13 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         System.EventStream.Publish(new ConnectionFailed(remote, reason, isRefusal));
     }
 
+    // An operator's client has no link probes.
+    private TimeSpan DelayOf(string? host, int? port) =>
+        _node is { Witness: { } witness }
+        && _node.NodeAt(new Address($"akka.{SchemeIdentifier}", System.Name, host, port)) is { } name
+            ? witness.DelayOf(name)
+            : TimeSpan.Zero;
+
     private static string AddressOf(Address peer) => FormattableString.Invariant($"{peer.Host}:{peer.Port}");
 
     private NodeAssociation Open(Socket socket, Stream stream, Address remote, bool isOutbound)
@@ -249,6 +264,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             // Akka.Remote stops the actor that should send this notice. A peer that misses it does not recognize the
             // node's next actor system.
             ClosingMessage = () => CoordinatedShutdown.Get(System).ShutdownReason is null ? null : _shuttingDown,
+            DelayOf = peer => DelayOf(peer.Origin?.Host, (int?)peer.Origin?.Port),
             HandshakeReceived = peer =>
             {
                 if (!_callers.AcceptHandshake(peer, isOutbound))

@@ -18,7 +18,20 @@ internal readonly record struct StalledConnections(TimeSpan Since, TimeSpan? Flo
     // Checks come several times a second during a stall, so a longer pause begins a new one.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
+    // On a slow link TCP widens its window by one segment in each round trip.
+    private const int RoundTripsToCatchUp = 16;
+
+    // It leaves time for one reconnect before the peer counts as unreachable.
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(20);
+
     public bool NeedReconnect => CheckedAt - Since >= BlockedLimit || CheckedAt - FlowingSince >= FlowingLimit;
+
+    /// <summary>
+    /// Whether the heartbeats may only be late on a link with this round trip. A new connection would then lose the
+    /// queued messages, and be dropped in turn before its first heartbeat has arrived.
+    /// </summary>
+    public bool MayCatchUp(TimeSpan delay) =>
+        CheckedAt - Since < RoundTripsToCatchUp * delay && CheckedAt - Since < CatchUpLimit;
 
     /// <summary>The state after another check, at the monotonic time <paramref name="now"/>.</summary>
     public static StalledConnections Next(StalledConnections? before, bool areFlowing, TimeSpan now)

@@ -18,7 +18,7 @@ internal sealed record NetworkSettings
     /// <summary>A link is down after this long without a reply.</summary>
     public TimeSpan LinkTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the first link must be up before traffic returns to it.</summary>
+    /// <summary>How long the first link must be sound before traffic returns to it.</summary>
     public TimeSpan StableFor { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>This node's address for incoming migrations.</summary>

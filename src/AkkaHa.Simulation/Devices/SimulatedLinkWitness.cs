@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Simulation.Network;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
@@ -17,6 +18,18 @@ internal sealed class SimulatedLinkWitness(Machine machine, TimeSpan silentAfter
     public bool Answers(NodeName node) => SilentFor(node) < silentAfter;
 
     public bool IsMissing(NodeName node) => SilentFor(node) is { } silence && silence >= MissingAfter;
+
+    public bool IsDegraded(NodeName node) =>
+        DelayOf(node) > TimeSpan.Zero
+        || (Quality(machine.Name, node).Loss + Quality(node, machine.Name).Loss > 0 && Answers(node));
+
+    public TimeSpan DelayOf(NodeName node)
+    {
+        var roundTrip = Quality(machine.Name, node).MinimumDelay + Quality(node, machine.Name).MinimumDelay;
+        return roundTrip > ProbeHistory.SlowRoundTrip && Answers(node) ? roundTrip : TimeSpan.Zero;
+    }
+
+    private LinkQuality Quality(NodeName from, NodeName to) => machine.World.Network.Link(from.Value, to.Value).Quality;
 
     private TimeSpan? SilentFor(NodeName node)
     {

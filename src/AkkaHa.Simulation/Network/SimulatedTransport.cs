@@ -76,6 +76,9 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
         return ends.Exists(e => Process.Loop.Elapsed - e.ReceivedAt < NodeTransport.FlowPause) && !ends.Exists(e => e.Out.IsBlocked);
     }
 
+    // Simulated connections have no window that a slow link could shrink.
+    public TimeSpan DelayOf(Address peer) => TimeSpan.Zero;
+
     public void Reconnect(Address peer)
     {
         foreach (var end in Network.EndsOf(this).Where(e => e.There.Host == peer.Host).ToList())

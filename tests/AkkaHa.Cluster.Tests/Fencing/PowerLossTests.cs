@@ -111,6 +111,10 @@ public sealed class PowerLossTests : ActorTests
         public bool Answers(NodeName node) => !silent.Contains(node);
 
         public bool IsMissing(NodeName node) => silent.Contains(node);
+
+        public bool IsDegraded(NodeName node) => false;
+
+        public TimeSpan DelayOf(NodeName node) => TimeSpan.Zero;
     }
 
     private sealed class Replica : ReceiveActor

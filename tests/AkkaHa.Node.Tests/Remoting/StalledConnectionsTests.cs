@@ -26,6 +26,17 @@ public sealed class StalledConnectionsTests
         Assert.False(StalledConnections.Next(before, areFlowing: true, _start + StalledConnections.BlockedLimit).NeedReconnect);
     }
 
+    [Theory]
+    [InlineData(0, 0, false)]
+    [InlineData(1.2, 10, true)]
+    [InlineData(5, 20, false)]
+    public void Connections_on_a_slow_link_get_a_limited_time_to_catch_up(double delay, double stalledFor, bool waits)
+    {
+        var stall = new StalledConnections(_start, _start, _start + TimeSpan.FromSeconds(stalledFor));
+
+        Assert.Equal(waits, stall.MayCatchUp(TimeSpan.FromSeconds(delay)));
+    }
+
     /// <summary>How long it takes until they count as lost.</summary>
     private static TimeSpan LostAfter(Func<int, bool> areFlowing)
     {

@@ -72,8 +72,9 @@ internal static class ClusterProblems
     // Both ends of a bad link report each other. Blame the node about which more nodes complain.
     private static IEnumerable<Problem> WithOneEndOfLinks(List<Problem> problems)
     {
+        ProblemKind[] ofLinks = [ProblemKinds.LinkDown, ProblemKinds.LinkDegraded, ProblemKinds.LinkMtu];
         var reports = problems.ToLookup(problem => problem.Key);
-        return problems.Where(problem => (problem.Kind != ProblemKinds.LinkDown && problem.Kind != ProblemKinds.LinkMtu)
+        return problems.Where(problem => !ofLinks.Contains(problem.Kind)
             || reports[problem.Key].Count() >= reports[problem.Key with { Subject = $"{problem.Node}" }].Count());
     }
 

@@ -15,7 +15,7 @@ internal static class OutageAlerts
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromMinutes(3);
 
     private static readonly ProblemKind[] _ofAbsentNode =
-        [ProblemKinds.NodeDown, ProblemKinds.LinkDown, ProblemKinds.LinkMtu];
+        [ProblemKinds.NodeDown, ProblemKinds.LinkDown, ProblemKinds.LinkDegraded, ProblemKinds.LinkMtu];
 
     private static readonly ProblemKind[] _ofSmallerCluster =
         [ProblemKinds.NoSpareVote, ProblemKinds.RuleViolated, ProblemKinds.ReplicaOverdue];

@@ -155,6 +155,10 @@ internal static class ProblemKinds
         "link-down", Warning, ProblemScope.Node, "One of the two cluster links to it is down.")
     { IsDebounced = true });
 
+    public static ProblemKind LinkDegraded { get; } = Add(new(
+        "link-degraded", Warning, ProblemScope.Node, "A cluster link to it is slow or loses frames.")
+    { Alert = new(AlertRule.Brief) });
+
     public static ProblemKind LinkMtu { get; } = Add(new(
         "link-mtu", Warning, ProblemScope.Node, "A cluster link to it loses frames of full size.")
     { IsDebounced = true });

@@ -16,4 +16,10 @@ internal interface ILinkWitness
     /// <see cref="Answers"/>, and may be transient.
     /// </summary>
     bool IsMissing(NodeName node);
+
+    /// <summary>Whether a node answers, but only over links that are slow or lose frames.</summary>
+    bool IsDegraded(NodeName node);
+
+    /// <summary>The round trip to a node that answers, if the link in use is slow; otherwise zero.</summary>
+    TimeSpan DelayOf(NodeName node);
 }

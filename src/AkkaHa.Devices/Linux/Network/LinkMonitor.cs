@@ -6,8 +6,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
-/// Keeps nodes reachable while either of two links works. It probes both links to every node. If only the second
-/// answers, a host route sends traffic for the node's first address over it. Addresses do not change, so connections
+/// Keeps nodes reachable while either of two links works. It probes both links to every node. If the second is
+/// the better one, a route sends the connections to the node's first address over it. Addresses do not change, so they
 /// survive and remoting is unaffected.
 /// </summary>
 /// <remarks>Needs <c>ip</c> from iproute2, and root or CAP_NET_ADMIN and CAP_NET_RAW.</remarks>
@@ -33,7 +33,7 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     private LinkMonitor(LinkSettings settings, IToolRunner tools, TimeProvider time, ulong nonce, Action<string> tell)
     {
         _settings = settings;
-        _routes = new HostRoutes(tools);
+        _routes = new HostRoutes(tools, settings.Port);
         _time = time;
         _report = tell;
         _origin = time.GetTimestamp();
@@ -42,8 +42,11 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             _health[peer] = new LinkHealth(Now, LinkChoice.First);
         _probes =
         [
-            new LinkProbe(settings.Self.First, settings.Port, nonce, from => Answered(from.Address, isFirst: true)),
-            new LinkProbe(settings.Self.Second, settings.Port, nonce, from => Answered(from.Address, isFirst: false)),
+            new LinkProbe(settings.Self.First, settings.Port, nonce, () => Now, from => Answered(from, isFirst: true)),
+            new LinkProbe(settings.Self.Second, settings.Port, nonce, () => Now, from => Answered(from, isFirst: false))
+            {
+                OnRequest = from => Update(from, isFirst: false, health => health.WithRequest(Now)),
+            },
         ];
     }
 
@@ -93,6 +96,27 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
                 && health.Up(Now, _pace.MissingAfter) is (false, false);
     }
 
+    /// <inheritdoc />
+    public bool IsDegraded(NodeName node)
+    {
+        lock (_state)
+            return _health.GetValueOrDefault(node)?.Best(Now, _settings.SilentAfter) == LinkGrade.Degraded;
+    }
+
+    /// <inheritdoc />
+    public TimeSpan DelayOf(NodeName node)
+    {
+        lock (_state)
+        {
+            if (!Answers(node))
+                return TimeSpan.Zero;
+            var pair = _settings.Peers[node];
+            return _health[node].Choice == LinkChoice.First
+                ? _probes[0].Grades.DelayOf(PortOf(pair.First))
+                : _probes[1].Grades.DelayOf(PortOf(pair.Second));
+        }
+    }
+
     /// <summary>Stops probing and removes the routes.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -113,9 +137,9 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             {
                 var (up, pair) = (health.Up(Now, _settings.SilentAfter), _settings.Peers[peer]);
                 if (up.First)
-                    problems.Add(_probes[0].Sizes.ProblemOf(new(pair.First, _settings.Port), self, peer, "first link"));
+                    problems.Add(_probes[0].Grades.ProblemOf(PortOf(pair.First), self, peer, "first link", Now));
                 if (up.Second)
-                    problems.Add(_probes[1].Sizes.ProblemOf(new(pair.Second, _settings.Port), self, peer, "second link"));
+                    problems.Add(_probes[1].Grades.ProblemOf(PortOf(pair.Second), self, peer, "second link", Now));
                 if (up.First == up.Second)
                     continue;
                 var text = $"the {(up.First ? "second" : "first")} link {FrameSizes.Between(self, peer)} is down";
@@ -126,7 +150,15 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         return [.. problems.OfType<Problem>()];
     }
 
-    private void Answered(IPAddress from, bool isFirst)
+    private IPEndPoint PortOf(IPAddress address) => new(address, _settings.Port);
+
+    private void Answered(IPEndPoint from, bool isFirst)
+    {
+        var grade = _probes[isFirst ? 0 : 1].Grades.Of(from);
+        Update(from.Address, isFirst, health => health.WithAnswer(isFirst, Now, _settings.LinkTimeout, grade));
+    }
+
+    private void Update(IPAddress from, bool isFirst, Func<LinkHealth, LinkHealth> change)
     {
         foreach (var (peer, pair) in _settings.Peers)
         {
@@ -135,7 +167,7 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             lock (_state)
             {
                 if (_health.TryGetValue(peer, out var health))
-                    _health[peer] = health.WithAnswer(isFirst, Now, _settings.LinkTimeout);
+                    _health[peer] = change(health);
             }
 
             return;
@@ -160,8 +192,8 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
                 foreach (var pair in _settings.Peers.Values)
                 {
-                    _probes[0].Ask(new IPEndPoint(pair.First, _settings.Port), Now);
-                    _probes[1].Ask(new IPEndPoint(pair.Second, _settings.Port), Now);
+                    _probes[0].Ask(PortOf(pair.First));
+                    _probes[1].Ask(PortOf(pair.Second));
                 }
 
                 foreach (var peer in _settings.Peers.Keys)
@@ -206,8 +238,8 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     }
 
     /// <summary>
-    /// The kernel drops a route when its interface goes down, even briefly. Traffic then uses the first link until the
-    /// next check restores the route.
+    /// The kernel drops a route when its interface goes down, even briefly, and a network manager may drop the rules.
+    /// Traffic then uses the first link until the next check restores them.
     /// </summary>
     private async Task ForgetLostRoutesAsync()
     {
@@ -228,17 +260,17 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     private async Task CheckLinksAsync(NodeName peer)
     {
         var pair = _settings.Peers[peer];
-        var lostSize = _probes[0].Sizes.LostSize(new(pair.First, _settings.Port));
-        var isSecondSound = _probes[1].Sizes.LostSize(new(pair.Second, _settings.Port)) is null;
         LinkHealth before, after;
         (bool First, bool Second) up;
         lock (_state)
         {
             before = _health[peer];
-            after = before.Decide(Now, _settings, lostSize is not null && isSecondSound);
+            after = before.Decide(Now, _settings);
             up = after.Up(Now, _settings.LinkTimeout);
         }
 
+        if (after.RequestsSecond(Now, _settings.LinkTimeout))
+            _probes[1].RequestUse(PortOf(pair.Second));
         if (Now - after.Since >= _settings.LinkTimeout && (!_reported.TryGetValue(peer, out var reported) || reported != up))
         {
             var isNews = _reported.ContainsKey(peer) || up != (true, true);
@@ -263,7 +295,9 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
         lock (_state)
             _health[peer] = _health[peer] with { Choice = after.Choice };
-        if (lostSize is { } mtu)
+        if (_probes[0].Grades.Of(PortOf(pair.First)) == LinkGrade.Degraded)
+            _report($"The first link to {peer} is slow or loses frames.");
+        else if (_probes[0].Grades.Sizes.LostSize(PortOf(pair.First)) is { } mtu)
             _report(FormattableString.Invariant($"The first link to {peer} loses frames of its MTU, {mtu} bytes."));
         _report($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
     }

@@ -12,10 +12,12 @@ namespace AkkaHa.Devices.Linux.Network;
 /// <param name="own">This host's address on the link.</param>
 /// <param name="port">The UDP port.</param>
 /// <param name="nonce">Marks this process's probes. Only answers that echo it count.</param>
+/// <param name="clock">The monotonic time.</param>
 /// <param name="onAnswer">Receives the sender of each answer.</param>
-internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPEndPoint> onAnswer) : IDisposable
+internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Func<TimeSpan> clock, Action<IPEndPoint> onAnswer)
+    : IDisposable
 {
-    // A probe consists of magic, kind and nonce. The answer differs only in its kind.
+    // A probe consists of magic, kind, and the nonce plus its number. The answer differs only in its kind.
     private const uint Magic = 0x414B4C31;
     private const int Size = 16;
     private const uint Question = 1;
@@ -28,14 +30,19 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     private const int MinMtu = 576;
     private const int MaxMtu = 9216;
 
+    // Asks the recipient to send its traffic over this link. It has no answer.
+    private const uint Request = 5;
+
     private const int SolSocket = 1;
     private const int SoBindToDevice = 25;
 
-    private readonly byte[] _question = Packet(Question, nonce);
     private Socket? _socket;
     private string? _device;
 
-    public FrameSizes Sizes { get; } = new();
+    public LinkGrades Grades { get; } = new();
+
+    /// <summary>Receives the address of each node that asks for traffic to use this link.</summary>
+    public Action<IPAddress> OnRequest { get; init; } = _ => { };
 
     /// <summary>Whether it uses only the interface that has the address. That needs CAP_NET_RAW.</summary>
     public bool IsBoundToInterface { get; init; } = true;
@@ -76,18 +83,23 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     }
 
     /// <summary>Sends a probe to a node, without waiting.</summary>
-    public void Ask(IPEndPoint peer, TimeSpan now)
+    public void Ask(IPEndPoint peer)
     {
-        Send(_socket, _question, peer);
-        if (_device is not null && Sizes.IsDue(peer, now))
+        Send(_socket, Packet(Question, NextNonce(peer, isLarge: false)), peer);
+        if (_device is not null && Grades.IsSizeProbeDue(peer, clock()))
             Send(_socket, Packet(SizeQuestion, nonce, SmallSize), peer);
     }
+
+    /// <summary>Asks a node to send its traffic over this link.</summary>
+    public void RequestUse(IPEndPoint peer) => Send(_socket, Packet(Request, 0), peer);
 
     public void Dispose()
     {
         _socket?.Dispose();
         _socket = null;
     }
+
+    private ulong NextNonce(IPEndPoint peer, bool isLarge) => unchecked(nonce + Grades.Ask(peer, isLarge, clock()));
 
     private static byte[] Packet(uint kind, ulong nonce, int size = Size)
     {
@@ -141,7 +153,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
         if (packet.Length < Size || BinaryPrimitives.ReadUInt32BigEndian(packet) != Magic)
             return;
         var kind = BinaryPrimitives.ReadUInt32BigEndian(packet[4..]);
-        var isOurs = BinaryPrimitives.ReadUInt64BigEndian(packet[8..]) == nonce;
+        var number = unchecked(BinaryPrimitives.ReadUInt64BigEndian(packet[8..]) - nonce);
         switch (kind, packet.Length)
         {
             case (Question, Size):
@@ -153,15 +165,20 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
                 BinaryPrimitives.WriteInt32BigEndian(packet[Size..], Mtu(socket));
                 Send(socket, packet, from);
                 break;
-            case (Answer, Size) when isOurs:
-                onAnswer(from);
+            case (Answer, Size):
+                if (Grades.OnAnswer(from, isLarge: false, number, clock()))
+                    onAnswer(from);
                 break;
-            case (SizeAnswer, SmallSize) when isOurs:
+            case (Request, Size):
+                OnRequest(from.Address);
+                break;
+            case (SizeAnswer, SmallSize) when number == 0:
                 // TCP also uses the smaller of the two hosts' sizes.
                 SendLarge(socket, Math.Min(Mtu(socket), BinaryPrimitives.ReadInt32BigEndian(packet[Size..])), from);
                 break;
-            case (SizeAnswer, > SmallSize) when isOurs:
-                Sizes.OnLargeAnswer(from);
+            case (SizeAnswer, > SmallSize):
+                if (Grades.OnAnswer(from, isLarge: true, number, clock()))
+                    Grades.Sizes.OnLargeAnswer(from);
                 break;
             default:
                 break;
@@ -171,8 +188,8 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     private void SendLarge(Socket socket, int mtu, IPEndPoint peer)
     {
         var headers = own.AddressFamily == AddressFamily.InterNetworkV6 ? 48 : 28;
-        if (mtu >= MinMtu && Sizes.TrySendLarge(peer, mtu))
-            Send(socket, Packet(SizeQuestion, nonce, mtu - headers), peer);
+        if (mtu >= MinMtu && Grades.Sizes.TrySendLarge(peer, mtu))
+            Send(socket, Packet(SizeQuestion, NextNonce(peer, isLarge: true), mtu - headers), peer);
     }
 
     private int Mtu(Socket socket) => _device is null ? 0 : Math.Min(MaxMtu, Interfaces.MtuOf(_device, socket));

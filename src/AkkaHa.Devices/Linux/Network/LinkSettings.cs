@@ -23,7 +23,7 @@ internal sealed record LinkSettings(LinkPair Self, IReadOnlyDictionary<NodeName,
     /// <summary>A node is unreachable after this long without an answer on either link.</summary>
     public TimeSpan SilentAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Traffic returns to the first link after it has answered continuously for this long.</summary>
+    /// <summary>Traffic returns to the first link after it has been sound for this long.</summary>
     public TimeSpan StableFor { get; init; } = TimeSpan.FromSeconds(5);
 }
 
@@ -33,6 +33,6 @@ internal enum LinkChoice
     /// <summary>The link of its remoting address, using the host's normal routes.</summary>
     First,
 
-    /// <summary>The second link, using a host route to that address.</summary>
+    /// <summary>The second link, using a route to that address for the cluster port.</summary>
     Second,
 }

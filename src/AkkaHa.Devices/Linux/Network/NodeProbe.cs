@@ -45,6 +45,8 @@ internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         _started = time.GetTimestamp();
     }
 
+    private TimeSpan Now => _time.GetElapsedTime(_started);
+
     /// <summary>Starts probing. A node that cannot be probed is reported as unreachable, never as an error.</summary>
     /// <param name="settings">The nodes and intervals.</param>
     /// <param name="time">The clock.</param>
@@ -71,8 +73,18 @@ internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         && _time.GetElapsedTime(at) < _settings.SilentAfter;
 
     /// <inheritdoc />
-    public bool IsMissing(NodeName node) =>
-        AnsweredAt(node) is { } at && _time.GetElapsedTime(_started) - at >= _pace.MissingAfter;
+    public bool IsMissing(NodeName node) => AnsweredAt(node) is { } at && Now - at >= _pace.MissingAfter;
+
+    /// <inheritdoc />
+    public bool IsDegraded(NodeName node) =>
+        Answers(node) && _endpoints.TryGetValue(node, out var endpoint)
+        && _probe?.Grades.Of(endpoint) == LinkGrade.Degraded;
+
+    /// <inheritdoc />
+    public TimeSpan DelayOf(NodeName node) =>
+        Answers(node) && _endpoints.TryGetValue(node, out var endpoint) && _probe is { } probe
+            ? probe.Grades.DelayOf(endpoint)
+            : TimeSpan.Zero;
 
     /// <summary>Stops probing.</summary>
     public async ValueTask DisposeAsync()
@@ -85,7 +97,7 @@ internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 
     internal IEnumerable<Problem> ProblemsOf(NodeName self) =>
         _endpoints.OrderBy(peer => peer.Key).Where(peer => Answers(peer.Key))
-            .Select(peer => _probe?.Sizes.ProblemOf(peer.Value, self, peer.Key, "link")).OfType<Problem>();
+            .Select(peer => _probe?.Grades.ProblemOf(peer.Value, self, peer.Key, "link", Now)).OfType<Problem>();
 
     private async Task RunAsync()
     {
@@ -101,8 +113,8 @@ internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
                 }
 
                 foreach (var endpoint in _endpoints.Values)
-                    _probe?.Ask(endpoint, _time.GetElapsedTime(_started));
-                var pause = _pace.Next(_time.GetElapsedTime(_started), _settings.Peers.Keys.Select(AnsweredAt));
+                    _probe?.Ask(endpoint);
+                var pause = _pace.Next(Now, _settings.Peers.Keys.Select(AnsweredAt));
                 await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);
             }
         }
@@ -120,7 +132,8 @@ internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
     private async Task RepairAsync()
     {
         if (_probe is null && await ResolveAsync(_settings.Self).ConfigureAwait(false) is { } own)
-            _probe = new LinkProbe(own.Address, own.Port, _nonce, from => _answeredAt[from] = _time.GetTimestamp())
+            _probe = new LinkProbe(
+                own.Address, own.Port, _nonce, () => Now, from => _answeredAt[from] = _time.GetTimestamp())
             {
                 IsBoundToInterface = false,
             };

@@ -20,7 +20,9 @@ internal static class TcpTuning
     private const int DelackMaxUs = 46;
 
     /// <summary>Configures a socket, before it connects or after it was accepted.</summary>
-    public static void Apply(Socket socket)
+    /// <param name="socket">The socket.</param>
+    /// <param name="delay">The round trip if the link is slow; otherwise zero.</param>
+    public static void Apply(Socket socket, TimeSpan delay)
     {
         socket.NoDelay = true;
         if (!OperatingSystem.IsLinux())
@@ -28,17 +30,30 @@ internal static class TcpTuning
 
         // The connection is aborted if data stays unacknowledged this long.
         Set(socket, UserTimeout, 30_000);
-        Set(socket, RtoMaxMs, 1_000);
-        // The initial retransmission timeout. Under heavy loss, timeouts inflate the measured round trip and so the
-        // later timeouts. At 30 % loss and 7 kB/s, one stream in thirty stalled for 10 s or more with 50 ms, and none
-        // of 200 with 20 ms.
-        Set(socket, RtoMinUs, 20_000);
+        AllowFor(socket, delay);
         // Acknowledgements delayed beyond that timeout would make the peer retransmit data that has arrived.
         Set(socket, DelackMaxUs, 10_000);
         // Thin streams use no backoff at first. Under bbr, a common default, no stream counts as thin. Every kernel has
         // reno.
         Set(socket, ThinLinearTimeouts, 1);
         Set(socket, Congestion, "reno"u8);
+    }
+
+    /// <summary>
+    /// Sets the limits of the retransmission timeout for the round trip of a slow link, or zero. If the timeout were
+    /// shorter than a round trip, every segment would count as lost, and the connection would carry next to nothing.
+    /// </summary>
+    public static void AllowFor(Socket socket, TimeSpan delay)
+    {
+        if (!OperatingSystem.IsLinux())
+            return;
+        const int KernelMaxMs = 120_000;
+        const int KernelMinUs = 200_000;
+        Set(socket, RtoMaxMs, (int)Math.Min(1_000 + (2 * delay.TotalMilliseconds), KernelMaxMs));
+        // The initial retransmission timeout. Under heavy loss, timeouts inflate the measured round trip and so the
+        // later timeouts. At 30 % loss and 7 kB/s, one stream in thirty stalled for 10 s or more with 50 ms, and none
+        // of 200 with 20 ms.
+        Set(socket, RtoMinUs, delay == TimeSpan.Zero ? 20_000 : KernelMinUs);
     }
 
     /// <summary>Whether the connection is retransmitting unacknowledged data. Also true if that is unknown.</summary>

@@ -29,7 +29,8 @@ internal static class LinkMonitorProgram
         Console.WriteLine("started");
         try
         {
-            await Task.WhenAll(ListenAsync(addresses[0], stop.Token), TickAsync(addresses[2], stop.Token));
+            await Task.WhenAll(
+                ListenAsync(addresses[0], stop.Token), TickAsync(addresses[2], stop.Token), WatchAsync(monitor, stop.Token));
         }
         catch (OperationCanceledException)
         {
@@ -37,6 +38,15 @@ internal static class LinkMonitorProgram
         }
 
         return 0;
+    }
+
+    private static async Task WatchAsync(LinkMonitor monitor, CancellationToken stop)
+    {
+        while (true)
+        {
+            Console.WriteLine(monitor.IsDegraded(new NodeName("peer")) ? "no link is sound" : "a link is sound");
+            await Task.Delay(TimeSpan.FromMilliseconds(200), Real.Time, stop);
+        }
     }
 
     private static async Task ListenAsync(IPAddress own, CancellationToken stop)

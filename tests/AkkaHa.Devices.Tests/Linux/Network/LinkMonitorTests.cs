@@ -111,6 +111,75 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
+    public async Task Only_the_cluster_port_moves_to_the_second_link_even_with_a_strict_reverse_path_filter()
+    {
+        await StartAsync();
+        foreach (var node in new[] { 1, 2 })
+            await InAsync(node, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter");
+
+        await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
+        await TicksGoOnAsync();
+
+        Task<string> RouteOf(string protocol, string port) =>
+            IpAsync(1, "route", "get", Address(LabLink.Cluster, 2), "ipproto", protocol, "sport", "50000", "dport", port);
+        Assert.Contains("dev eth2", await RouteOf("tcp", "4400"), StringComparison.Ordinal);
+        Assert.Contains("dev eth0", await RouteOf("tcp", "6800"), StringComparison.Ordinal);
+        Assert.Contains("dev eth0", await RouteOf("udp", "5405"), StringComparison.Ordinal);
+    }
+
+    [NamespacesFact]
+    [Trait("Tier", "Long")]
+    public async Task A_link_that_loses_frames_is_avoided_until_it_is_repaired()
+    {
+        await StartAsync();
+
+        await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1], [2], LossPercent: 40)]);
+        await ReadsAsync(1, "The first link to peer is slow or loses frames.");
+        await ReadsAsync(2, "Traffic to peer now uses the second link.");
+
+        // That takes several times as long as a sound first link needs to get the traffic back.
+        for (var i = 0; i < 5; i++)
+            await TicksGoOnAsync();
+        Assert.DoesNotContain("now uses the first link", Log(1), StringComparison.Ordinal);
+        Assert.DoesNotContain("no link is sound", Log(1), StringComparison.Ordinal);
+
+        await _network.ApplyAsync([]);
+        await ReadsAsync(1, "Traffic to peer now uses the first link.");
+    }
+
+    [NamespacesFact]
+    [Trait("Tier", "Long")]
+    public async Task A_link_that_loses_some_of_its_large_frames_is_degraded_and_better_than_none()
+    {
+        await StartAsync();
+
+        await InAsync(
+            2,
+            "nft",
+            "table ip errors { chain input { type filter hook input priority 0; "
+            + "iifname eth0 meta length > 1000 numgen random mod 2 == 0 drop; }; }");
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
+        await _network.SetCarrierAsync(LabLink.Second, 2, up: false);
+
+        await ReadsAsync(1, "no link is sound");
+        await ReadsAsync(1, "Traffic to peer now uses the first link.");
+    }
+
+    [NamespacesFact]
+    public async Task A_route_that_the_last_release_has_left_in_the_main_table_is_removed()
+    {
+        await _network.CreateAsync();
+        await _network.PlugAsync(1);
+        await IpAsync(1, "route", "add", Address(LabLink.Cluster, 2), "via", Address(LabLink.Second, 2), "proto", "176");
+
+        Start(1, 2);
+        await ReadsAsync(1, "started");
+
+        Assert.Equal("", await RoutesAsync(1));
+    }
+
+    [NamespacesFact]
     public async Task Routes_of_a_dead_daemon_are_removed_at_startup_and_own_routes_at_exit()
     {
         await StartAsync();
@@ -137,7 +206,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
-    public async Task A_manually_removed_route_over_the_second_link_is_restored()
+    public async Task A_manually_removed_route_or_rule_for_the_second_link_is_restored()
     {
         await StartAsync();
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
@@ -145,11 +214,16 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await TicksGoOnAsync();
         Assert.DoesNotContain("is gone", Log(1), StringComparison.Ordinal);
 
-        await IpAsync(1, "route", "flush", "proto", "176");
+        await IpAsync(1, "route", "flush", "table", "all", "proto", "176");
+        await IpAsync(2, "rule", "delete", "priority", "176");
 
-        await Real.EventuallyAsync(() => RoutesAsync(1), routes => routes.Length > 0, "the route");
+        foreach (var node in new[] { 1, 2 })
+        {
+            await ReadsAsync(node, "The route to peer over the second link is gone.");
+            await Real.EventuallyAsync(() => RoutesAsync(node), routes => routes.Split('\n').Length == 3, "all entries");
+        }
+
         await TicksGoOnAsync();
-        await ReadsAsync(1, "The route to peer over the second link is gone.");
     }
 
     [NamespacesFact]
@@ -229,8 +303,12 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private Task<string> RoutesAsync(int node) => IpAsync(node, _isIPv6 ? "-6" : "-4", "route", "show", "proto", "176");
+    /// <summary>The daemon's routes and rules, one in each line.</summary>
+    private Task<string> RoutesAsync(int node) => InAsync(
+        node, "sh", "-ec", "ip $0 route show table all proto 176; ip $0 rule show priority 176", _isIPv6 ? "-6" : "-4");
 
-    private async Task<string> IpAsync(int node, params string[] arguments) =>
-        (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), "ip", .. arguments])).Output.Trim();
+    private Task<string> IpAsync(int node, params string[] arguments) => InAsync(node, ["ip", .. arguments]);
+
+    private async Task<string> InAsync(int node, params string[] command) =>
+        (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), .. command])).Output.Trim();
 }

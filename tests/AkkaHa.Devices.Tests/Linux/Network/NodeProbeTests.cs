@@ -32,7 +32,7 @@ public sealed class NodeProbeTests
         var question = (await stranger.ReceiveAsync(timeout.Token)).Buffer;
         question[7] = 2;
         var guess = question.ToArray();
-        guess[15] ^= 1;
+        guess[8] ^= 1;
         await stranger.SendAsync(guess, new IPEndPoint(IPAddress.Loopback, own), timeout.Token);
         // A later datagram on the same path shows that the forged answer was processed.
         Assert.False(probe.Answers(Pve2));
