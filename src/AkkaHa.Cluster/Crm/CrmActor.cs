@@ -262,6 +262,7 @@ internal sealed class CrmActor : TimedActor
         _tickAt = null;
         _observer.OnTick();
         _log.OnTick(_view.Reachable);
+        _observer.ObserveLinks();
         _states.AskVoters();
         _voters.OnTick();
         _roster.OnTick();

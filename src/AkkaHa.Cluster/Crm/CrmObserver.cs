@@ -4,6 +4,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
@@ -76,6 +77,8 @@ internal sealed class CrmObserver(
         Levels = crm.Node.Nodes.Keys.ToImmutableSortedDictionary(
             node => node, node => view.Levels.TryGetValue(node, out var level) ? level : (FeatureLevel?)null),
     };
+
+    public void ObserveLinks() => Observed = DegradedLinks.Observe(Observed, crm.Node.Degraded, crm.Now);
 
     public void OnReloaded() =>
         Update(Observed with { Hosts = WithConfiguredHosts(Observed.Hosts, crm.Node, fencing) });

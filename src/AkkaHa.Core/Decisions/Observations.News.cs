@@ -33,6 +33,7 @@ internal sealed partial record Observations
         HostUptime = TimeSpan.MaxValue,
         HeardAt = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
         ReachedSince = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
+        DegradedAt = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
         Newest = ImmutableSortedDictionary<NodeName, long>.Empty,
         LastReportAt = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
         TickedAt = TimeSpan.Zero,

@@ -99,6 +99,10 @@ internal sealed partial record Observations
     internal ImmutableSortedDictionary<NodeName, TimeSpan> StopRequests { get; init; } =
         ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>When each node last answered probes only over slow or lossy links, on the monotonic clock.</summary>
+    internal ImmutableSortedDictionary<NodeName, TimeSpan> DegradedAt { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+
     /// <summary>The signs of life of unreachable nodes.</summary>
     public ImmutableSortedDictionary<NodeName, LifeSigns> LifeSigns { get; init; } =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;

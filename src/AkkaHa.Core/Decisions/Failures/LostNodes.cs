@@ -132,6 +132,7 @@ internal static class LostNodes
         if (seen.Members.Contains(node.Name))
         {
             return seen.IsSilent(node.Name, settings.SilenceLimit)
+                && !DegradedLinks.ExplainSilence(node, seen, settings)
                 ? FormattableString.Invariant(
                     $"{node.Name} is a member, but its LRM has reported nothing for {settings.SilenceLimit.TotalSeconds:0.#} s")
                 : null;

@@ -19,6 +19,8 @@ internal static class NodeGrace
         var isOff = absence is { IsWithoutPower: true } || IsOffWithAllOthers(state, node, seen);
         if (node.Leaving is not null || isOff)
             return false;
+        if (DegradedLinks.ExplainSilence(node, seen, settings))
+            return true;
         var isWorthWaitingLonger = KeepsGuests(node, seen) || node.Freeze is { Holds: true };
         // The ports of a rebooted switch come up one by one: the first majority waits for the others.
         if (absence is null)
@@ -88,7 +90,7 @@ internal static class NodeGrace
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    private static bool KeepsGuests(NodeRecord node, Observations seen)
+    public static bool KeepsGuests(NodeRecord node, Observations seen)
     {
         var hasLostHeartbeat = seen.LifeSigns.GetValueOrDefault(node.Name).Pulse == Pulse.Stopped;
         return node.Freeze is { KeepsGuests: true } terms && !(terms.NeedsStorage && hasLostHeartbeat);
