@@ -640,7 +640,9 @@ internal static class Samples
             }, TimeSpan.Zero),
         ]),
         new SetProposal(_peer, 12, [_peer, new Peer(_pve2, 78)], new ConfigurationVersion(2, 11)),
+        new SetProposal(_peer, 13, [_peer], new ConfigurationVersion(2, 11)) { Extension = TimeSpan.FromSeconds(3) },
         new SetAnswer(_peer, 12, null),
+        new SetAnswer(_peer, 13, null) { Extension = TimeSpan.FromSeconds(3) },
         new SetAnswer(_peer, 12, "it is bound"),
         StatusRequest.Instance,
         new StatusReply

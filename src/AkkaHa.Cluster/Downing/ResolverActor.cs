@@ -94,6 +94,13 @@ internal sealed class ResolverActor : TimedActor
         Timers.StartPeriodicTimer("look", new CheckDue(), ResolverSettings.TickInterval);
     }
 
+    // The failed resolver may have been bound for an extended time.
+    protected override void PostRestart(Exception reason)
+    {
+        _resolver = _resolver with { StartedAt = Now + ResolverSettings.MaxExtension };
+        base.PostRestart(reason);
+    }
+
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
@@ -132,6 +139,12 @@ internal sealed class ResolverActor : TimedActor
         {
             if (_resolver.HeardAt(member) is { } heardAt)
                 Context.System.EventStream.Publish(new MemberMissing(member.Node, heardAt));
+        }
+
+        if (_resolver.Verdict is not Verdict.Keep)
+        {
+            var delays = view.Settled.Remove(_self).Select(member => _node.DelayOf(member.Node));
+            _resolver = _resolver with { LinkDelay = delays.DefaultIfEmpty().Max() };
         }
 
         (_resolver, var steps) = _resolver.Look(view, Now);

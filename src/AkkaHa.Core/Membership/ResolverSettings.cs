@@ -15,6 +15,9 @@ internal sealed record ResolverSettings(TimeSpan StableAfter, TimeSpan ReportTtl
     /// <summary>How often a member repeats an unchanged report while all is well.</summary>
     public static readonly TimeSpan RepeatInterval = TickInterval * 5;
 
+    /// <summary>How much longer than its TTL a confirmation may bind a voter on slow links.</summary>
+    public static readonly TimeSpan MaxExtension = TimeSpan.FromSeconds(6);
+
     /// <summary>The defaults.</summary>
     public static ResolverSettings Default { get; } = Of(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2.5));
 

@@ -7,13 +7,21 @@ namespace AkkaHa.Core.Membership;
 /// <param name="Round">Identifies the proposal.</param>
 /// <param name="Set">The members that stay.</param>
 /// <param name="Version">The configuration that the votes are counted under.</param>
-internal sealed record SetProposal(Peer From, long Round, ImmutableSortedSet<Peer> Set, ConfigurationVersion Version);
+internal sealed record SetProposal(Peer From, long Round, ImmutableSortedSet<Peer> Set, ConfigurationVersion Version)
+{
+    /// <summary>How much longer than usual the voter is to be bound, because the links are slow.</summary>
+    public TimeSpan Extension { get; init; }
+}
 
 /// <summary>A voter's answer to a proposal.</summary>
 /// <param name="From">The voter.</param>
 /// <param name="Round">The proposal.</param>
 /// <param name="Refusal">Why it does not confirm the set; null if it does.</param>
-internal sealed record SetAnswer(Peer From, long Round, string? Refusal);
+internal sealed record SetAnswer(Peer From, long Round, string? Refusal)
+{
+    /// <summary>How much longer than usual the voter is bound.</summary>
+    public TimeSpan Extension { get; init; }
+}
 
 /// <summary>What a resolver does next.</summary>
 internal abstract record ResolverStep

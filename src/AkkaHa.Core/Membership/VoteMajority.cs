@@ -33,6 +33,9 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
 
     private Round? Open { get; init; }
 
+    /// <summary>The longest round trip to a member over a slow link; zero if there is none.</summary>
+    public TimeSpan LinkDelay { get; init; }
+
     /// <summary>The verdict of the last check.</summary>
     public Verdict Verdict { get; private init; } = new Verdict.Keep();
 
@@ -61,6 +64,9 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
         long Id, ImmutableSortedSet<Peer> Set, ImmutableSortedSet<Peer> Others, Electorate Electorate, TimeSpan StartedAt)
     {
         public ImmutableSortedSet<NodeName> Confirmed { get; init; } = [];
+
+        // The shortest that was proposed or granted.
+        public TimeSpan Extension { get; init; }
     }
 
     /// <summary>Records reports of other members, direct or relayed.</summary>
@@ -144,18 +150,27 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
     }
 
     /// <summary>Another member proposes a set.</summary>
-    public (VoteMajority Next, SetAnswer Answer) Proposed(SetProposal proposal, Surroundings seen, TimeSpan now) =>
-        Refuse(proposal, seen, now) is { } reason
-            ? (this, new SetAnswer(Self, proposal.Round, reason))
-            : (this with { Bound = new Binding(proposal.Set, now + Settings.ConfirmationTtl) },
-                new SetAnswer(Self, proposal.Round, null));
+    public (VoteMajority Next, SetAnswer Answer) Proposed(SetProposal proposal, Surroundings seen, TimeSpan now)
+    {
+        if (Refuse(proposal, seen, now) is { } reason)
+            return (this, new SetAnswer(Self, proposal.Round, reason));
+        var extension = Shorter(proposal.Extension, ResolverSettings.MaxExtension);
+        var until = now + Settings.ConfirmationTtl + extension;
+        var binding = Bound is { } longer && longer.Until > until ? longer : new Binding(proposal.Set, until);
+        return (this with { Bound = binding }, new SetAnswer(Self, proposal.Round, null) { Extension = extension });
+    }
 
     /// <summary>A voter answered a proposal of this member.</summary>
     public (VoteMajority Next, ImmutableList<ResolverStep> Steps) Answered(SetAnswer answer, TimeSpan now)
     {
         if (Open is not { } round || answer.Round != round.Id || answer.Refusal is not null || !round.Set.Contains(answer.From))
             return (this, []);
-        return (this with { Open = round with { Confirmed = round.Confirmed.Add(answer.From.Node) } }).Count(now);
+        var confirmed = round with
+        {
+            Confirmed = round.Confirmed.Add(answer.From.Node),
+            Extension = Shorter(round.Extension, answer.Extension),
+        };
+        return (this with { Open = confirmed }).Count(now);
     }
 
     private string? Refuse(SetProposal proposal, Surroundings view, TimeSpan now)
@@ -253,15 +268,18 @@ internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSp
         bool IsStillValid(Round open) => open.Set.SetEquals(verdict.Set) && open.Others.SetEquals(verdict.Others)
             && open.Electorate == electorate && IsInTime(open, now);
         if (round is null || !IsStillValid(round))
-            round = new Round(now.Ticks, verdict.Set, verdict.Others, electorate, now);
-        var proposal = new SetProposal(Self, round.Id, round.Set, electorate.Version);
+            round = new Round(now.Ticks, verdict.Set, verdict.Others, electorate, now) { Extension = 2 * LinkDelay };
+        var proposal = new SetProposal(Self, round.Id, round.Set, electorate.Version) { Extension = round.Extension };
         var voters = round.Set.Where(p => electorate.Voters.Contains(p.Node) && !round.Confirmed.Contains(p.Node))
             .ToImmutableSortedSet();
         return (this with { Open = round }, [new ResolverStep.Propose(voters, proposal)]);
     }
 
     // The other half of the TTL lets the voters learn who was downed before they may confirm another set.
-    private bool IsInTime(Round round, TimeSpan now) => now - round.StartedAt <= Settings.ConfirmationTtl / 2;
+    private bool IsInTime(Round round, TimeSpan now) =>
+        now - round.StartedAt <= (Settings.ConfirmationTtl + round.Extension) / 2;
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private (VoteMajority Next, ImmutableList<ResolverStep> Steps) Count(TimeSpan now)
     {

@@ -348,21 +348,36 @@ public class VoteMajorityTests
 
             Assert.Equal(acts, steps.OfType<ResolverStep.Down>().Any(d => d.Members.SetEquals([three])));
         }
+    }
 
-        VoteMajority Proposing(out SetProposal proposal, out TimeSpan now)
-        {
-            var resolver = new VoteMajority(one, ResolverSettings.Default, TimeSpan.Zero);
-            for (now = TimeSpan.FromSeconds(1); ; now += ResolverSettings.TickInterval)
-            {
-                var hears = now < TimeSpan.FromSeconds(3) ? Sees(two, three) : Sees(two);
-                resolver = resolver.Heard([new DatedReport(new HearingReport(two, now.Ticks, [one], true, Electorate), TimeSpan.Zero), new DatedReport(new HearingReport(three, now.Ticks, [one, two], true, Electorate), TimeSpan.Zero)], now);
-                (resolver, var steps) = resolver.Look(hears with { Votes = true }, now);
-                if (steps.OfType<ResolverStep.Propose>().FirstOrDefault() is not { } propose)
-                    continue;
-                proposal = propose.Proposal;
-                return resolver;
-            }
-        }
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void On_slow_links_a_late_confirmation_counts_if_its_voter_is_bound_for_longer(bool extends)
+    {
+        var roundTrip = TimeSpan.FromSeconds(1.3);
+        var resolver = Proposing(out var proposal, out var now, roundTrip);
+        (resolver, var own) = resolver.Proposed(proposal, Sees(Peer(2)), now);
+        (resolver, _) = resolver.Answered(own, now);
+        var voter = new VoteMajority(Peer(2), ResolverSettings.Default, TimeSpan.Zero);
+
+        var (_, answer) = voter.Proposed(extends ? proposal : proposal with { Extension = default }, Sees(Peer(1)), now);
+
+        Assert.Null(answer.Refusal);
+        Assert.Equal(extends, resolver.Answered(answer, now + roundTrip).Steps.OfType<ResolverStep.Down>().Any());
+    }
+
+    [Fact]
+    public void A_later_proposal_does_not_shorten_an_extended_confirmation()
+    {
+        Proposing(out var proposal, out var now, linkDelay: TimeSpan.FromSeconds(2));
+        var voter = new VoteMajority(Peer(2), ResolverSettings.Default, TimeSpan.Zero);
+        (voter, _) = voter.Proposed(proposal, Sees(Peer(1)), now);
+        (voter, _) = voter.Proposed(proposal with { Extension = default }, Sees(Peer(1)), now);
+        var rival = new SetProposal(Peer(3), 1, [Peer(2), Peer(3)], proposal.Version);
+
+        Assert.NotNull(voter.Proposed(rival, Sees(Peer(3)), now + TimeSpan.FromSeconds(5.9)).Answer.Refusal);
+        Assert.Null(voter.Proposed(rival, Sees(Peer(3)), now + TimeSpan.FromSeconds(6)).Answer.Refusal);
     }
 
     [Fact]
@@ -377,6 +392,22 @@ public class VoteMajorityTests
 
         Assert.DoesNotContain(ToThree(Says(two, one, three)), r => r.Report.From == two);
         Assert.Contains(ToThree(Says(two, one, three) with { Stalled = [three] }), r => r.Report.From == two);
+    }
+
+    private static VoteMajority Proposing(out SetProposal proposal, out TimeSpan now, TimeSpan linkDelay = default)
+    {
+        var (one, two, three) = (Peer(1), Peer(2), Peer(3));
+        var resolver = new VoteMajority(one, ResolverSettings.Default, TimeSpan.Zero) { LinkDelay = linkDelay };
+        for (now = TimeSpan.FromSeconds(1); ; now += ResolverSettings.TickInterval)
+        {
+            var hears = now < TimeSpan.FromSeconds(3) ? Sees(two, three) : Sees(two);
+            resolver = resolver.Heard([new DatedReport(new HearingReport(two, now.Ticks, [one], true, Electorate), TimeSpan.Zero), new DatedReport(new HearingReport(three, now.Ticks, [one, two], true, Electorate), TimeSpan.Zero)], now);
+            (resolver, var steps) = resolver.Look(hears with { Votes = true }, now);
+            if (steps.OfType<ResolverStep.Propose>().FirstOrDefault() is not { } propose)
+                continue;
+            proposal = propose.Proposal;
+            return resolver;
+        }
     }
 
     private static Electorate Electorate { get; } = new(new ConfigurationVersion(1, 0), [Peer(1).Node, Peer(2).Node, Peer(3).Node]);

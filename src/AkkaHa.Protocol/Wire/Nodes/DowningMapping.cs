@@ -72,23 +72,31 @@ internal static class DowningMapping
             Round = m.Round,
             Generation = m.Version.Generation,
             Index = m.Version.Index,
+            ExtensionTicks = m.Extension.Ticks,
         };
         wire.Set.AddRange(m.Set.Select(ToWire));
         return wire;
     }
 
     public static SetProposal FromWire(this SetProposalPb m) =>
-        new(m.From.FromWire(), m.Round, [.. m.Set.Select(p => p.FromWire())], new ConfigurationVersion(m.Generation, m.Index));
+        new(m.From.FromWire(), m.Round, [.. m.Set.Select(p => p.FromWire())], new ConfigurationVersion(m.Generation, m.Index))
+        {
+            Extension = TimeSpan.FromTicks(m.ExtensionTicks),
+        };
 
     public static SetAnswerPb ToWire(this SetAnswer m)
     {
-        var wire = new SetAnswerPb { From = m.From.ToWire(), Round = m.Round };
+        var wire = new SetAnswerPb { From = m.From.ToWire(), Round = m.Round, ExtensionTicks = m.Extension.Ticks };
         if (m.Refusal is { } refusal)
             wire.Refusal = refusal;
         return wire;
     }
 
-    public static SetAnswer FromWire(this SetAnswerPb m) => new(m.From.FromWire(), m.Round, m.HasRefusal ? m.Refusal : null);
+    public static SetAnswer FromWire(this SetAnswerPb m) =>
+        new(m.From.FromWire(), m.Round, m.HasRefusal ? m.Refusal : null)
+        {
+            Extension = TimeSpan.FromTicks(m.ExtensionTicks),
+        };
 
     public static ElectoratePb ToWire(this Electorate electorate)
     {
