@@ -123,17 +123,21 @@ internal sealed class ChildProcess : IDisposable
             output.Connect(actions, 1);
             error.Connect(actions, 2);
             // Duplicating a descriptor onto itself clears close-on-exec, in the child only.
-            foreach (var descriptor in options.Inherited.Select(handle => (int)handle.DangerousGetHandle()))
+            var descriptors = options.Inherited.Select(handle => (int)handle.DangerousGetHandle()).ToList();
+            foreach (var descriptor in descriptors)
                 LibC.FileActionsAddDup2(actions, descriptor, descriptor);
             if (options.WorkingDirectory is { } directory)
                 LibC.FileActionsAddChdir(actions, directory);
-            var errno = LibC.PosixSpawn(out var pid, path, actions, attributes, arguments.Pointer, environment.Pointer);
+            descriptors.AddRange(new[] { input.Theirs, output.Theirs, error.Theirs }.Where(end => end >= 0));
+            var errno = SpawnThread.Spawn(
+                out var pid, descriptors, actions, attributes, arguments.Pointer, environment.Pointer);
             // A newly written script stays open for writing in a child that another thread spawns, until its exec.
             var wait = new SpinWait();
             while (errno == TextFileBusy && wait.Count < TextFileBusyTries)
             {
                 wait.SpinOnce();
-                errno = LibC.PosixSpawn(out pid, path, actions, attributes, arguments.Pointer, environment.Pointer);
+                errno = SpawnThread.Spawn(
+                    out pid, descriptors, actions, attributes, arguments.Pointer, environment.Pointer);
             }
 
             return errno == 0 ? pid : throw new Win32Exception(errno, $"'{path}' could not be started: {LibC.Describe(errno)}");
@@ -177,6 +181,9 @@ internal sealed class ChildProcess : IDisposable
             _kind = kind;
             _childReads = childReads;
         }
+
+        /// <summary>The child's end of a pipe; negative if there is none.</summary>
+        public int Theirs => _theirs;
 
         public static Wire Of(ChildStream kind, bool childReads)
         {

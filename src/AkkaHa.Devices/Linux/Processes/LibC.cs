@@ -44,10 +44,12 @@ internal static unsafe partial class LibC
 
     public const int WaitNoHang = 1;
 
+    public const nint SysPidfdOpen = 434;
+    public const nint SysCloseRange = 436;
+    public const nint SysPidfdGetfd = 438;
+
     private const string Library = "libc";
     private const nint SysPidfdSendSignal = 424;
-    private const nint SysPidfdOpen = 434;
-    private const nint SysPidfdGetfd = 438;
 
     public static int PidfdOpen(int pid) => (int)Syscall(SysPidfdOpen, pid, 0, 0, 0);
 
@@ -58,6 +60,9 @@ internal static unsafe partial class LibC
     /// <summary>With 0 for the first two arguments, sets the nice value of the calling thread alone.</summary>
     [LibraryImport(Library, EntryPoint = "setpriority")]
     public static partial int SetPriority(int which, uint who, int nice);
+
+    [LibraryImport(Library, EntryPoint = "getpriority")]
+    public static partial int GetPriority(int which, uint who);
 
     [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
     private static partial nint Syscall(nint number, nint a, nint b, nint c, nint d);
@@ -141,6 +146,15 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "socket", SetLastError = true)]
     public static partial int Socket(int family, int type, int protocol);
 
+    [LibraryImport(Library, EntryPoint = "getsockopt")]
+    public static partial int GetSocketOption(int socket, int level, int option, void* value, ref int length);
+
+    [LibraryImport(Library, EntryPoint = "getsockname")]
+    public static partial int GetSocketName(int socket, void* address, ref int length);
+
+    [LibraryImport(Library, EntryPoint = "getpeername")]
+    public static partial int GetPeerName(int socket, void* address, ref int length);
+
     [LibraryImport(Library, EntryPoint = "close", SetLastError = true)]
     public static partial int Close(int descriptor);
 
@@ -201,9 +215,14 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "epoll_wait", SetLastError = true)]
     public static partial int EpollWait(int epoll, void* events, int count, int timeoutMs);
 
-    [LibraryImport(Library, EntryPoint = "posix_spawn", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int PosixSpawn(
-        out int pid, string path, void* fileActions, void* attributes, byte** arguments, byte** environment);
+    [LibraryImport(Library, EntryPoint = "sem_init")]
+    public static partial int SemaphoreInit(void* semaphore, int isShared, uint value);
+
+    [LibraryImport(Library, EntryPoint = "sem_wait")]
+    public static partial int SemaphoreWait(void* semaphore);
+
+    [LibraryImport(Library, EntryPoint = "sem_post")]
+    public static partial int SemaphorePost(void* semaphore);
 
     [LibraryImport(Library, EntryPoint = "posix_spawnattr_init")]
     public static partial int SpawnAttributesInit(void* attributes);
