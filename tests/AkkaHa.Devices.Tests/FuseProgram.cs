@@ -26,11 +26,17 @@ internal sealed class FuseProgram : IAsyncDisposable
         return new FuseProgram(mount, server);
     }
 
+    public Task KillAsync()
+    {
+        if (!_server.Process.HasExited)
+            _server.KillTree();
+        return _server.Process.Exited;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Real.RunAsync("fusermount3", "-u", "-z", _mount);
-        _server.KillTree();
-        await _server.Process.Exited;
+        await KillAsync();
         _server.Dispose();
     }
 }

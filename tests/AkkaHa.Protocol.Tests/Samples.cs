@@ -132,6 +132,8 @@ internal static class Samples
             {
                 WasAskedToStop = true,
                 Writes = WriteFailure.Persistent,
+                ShowsWriteErrors = true,
+                StorageContact = StorageContact.CutOff,
             },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token)
             {
@@ -178,6 +180,8 @@ internal static class Samples
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
             .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true, IsFailing = true })
+            .Add("hung", new StorageSight(IsUp: false) { Fault = StorageFault.Hang, IsTolerated = true })
+            .Add("back", new StorageSight(IsUp: true) { IsBackFromFailure = true })
             .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
             .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true, Space = StorageSpace.Low }),
         Foreign = ForeignLoad.Of([new(_uuid, 512, 3) { Claims = new([new("port", 2, "::1")]) }], others: 1),

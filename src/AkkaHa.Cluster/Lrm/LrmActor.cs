@@ -130,7 +130,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<SurvivorScan.HostSettled>(_ => _definitions.Fetch(_survivors.List, _manager.ListTimeout));
         Receive<SurvivorScan.Listed>(m => _survivors.OnListed(m.Guests));
         Receive<SurvivorScan.StageRead>(m => _survivors.Settle(m.Survivor));
-        Receive<StorageStatuses>(m => _reporter.Storages = m.ByName);
+        Receive<StorageStatuses>(NoteStorages);
         Receive<MarksChanged>(_ => _reporter.RefreshMarks());
         Receive<GuestExit>(_ => Stash.Stash());
 
@@ -227,9 +227,15 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void OnStorages(StorageStatuses statuses)
     {
         var isNew = !_reporter.Storages.SequenceEqual(statuses.ByName);
-        _reporter.Storages = statuses.ByName;
+        NoteStorages(statuses);
         if (isNew)
             Report();
+    }
+
+    private void NoteStorages(StorageStatuses statuses)
+    {
+        _reporter.Storages = statuses.ByName;
+        (_devices.VmHost as IStorageContacts)?.FollowStorageContacts(statuses.ToleranceWhileDown);
     }
 
     private void OnMarks()

@@ -7,6 +7,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Operator;
 
@@ -21,8 +22,6 @@ internal sealed class StorageActor : TimedActor
     private sealed record Due(IStorageProbe Probe);
 
     private sealed record Probed(IStorageProbe Probe, ProbeResult Result);
-
-    private sealed record NotProbed(IStorageProbe Probe, string Why);
 
     private readonly LocalNode _node;
     private readonly NodeStorages _storages;
@@ -41,7 +40,6 @@ internal sealed class StorageActor : TimedActor
         Receive<MembershipView>(view => _view = view);
         Receive<Due>(m => _health.ContainsKey(m.Probe), m => Probe(m.Probe));
         Receive<Probed>(m => _health.ContainsKey(m.Probe), OnProbed);
-        Receive<NotProbed>(m => _health.ContainsKey(m.Probe), OnNotProbed);
         Receive<WatchStorages>(_ =>
         {
             if (_watchers.Add(Sender))
@@ -92,25 +90,16 @@ internal sealed class StorageActor : TimedActor
             watcher.Tell(Statuses());
     }
 
+    // A probe that could not run, as for lack of processes or descriptors, says nothing about the guests.
     private void Probe(IStorageProbe probe) => probe.ProbeAsync(_storages.Probing.Deadline, Stopped).PipeTo(
-        Self, Self, result => new Probed(probe, result), cause => new NotProbed(probe, cause.Message));
+        Self, Self, result => new Probed(probe, result),
+        cause => new Probed(
+            probe, ProbeResult.Failure(StorageFault.Refused, $"the probe could not run: {cause.Message}")));
 
     private void OnProbed(Probed m)
     {
-        var before = _health[m.Probe];
+        var (probe, before) = (m.Probe, _health[m.Probe]);
         var (health, news) = before.After(_taken.Read(m.Result, before.IsShared, Now), _storages.Probing, Now);
-        Take(m.Probe, health, news);
-    }
-
-    private void OnNotProbed(NotProbed m)
-    {
-        var (health, news) = _health[m.Probe].NotProbed(m.Why);
-        Take(m.Probe, health, news);
-    }
-
-    private void Take(IStorageProbe probe, StorageHealth health, ImmutableList<StorageEvent> news)
-    {
-        var before = _health[probe];
         _health[probe] = health;
         foreach (var item in news)
         {
@@ -128,7 +117,10 @@ internal sealed class StorageActor : TimedActor
     }
 
     private StorageStatuses Statuses() =>
-        new(_health.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Status, StringComparer.Ordinal));
+        new(_health.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Status, StringComparer.Ordinal))
+        {
+            ToleranceWhileDown = _health.Values.Any(s => s.IsAvailable == false) ? _storages.Probing.Tolerance : null,
+        };
 
     private StorageStatus Status(StorageHealth health, StorageDefinition storage) =>
         new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)

@@ -14,7 +14,11 @@ internal sealed record WatchStorages
 internal sealed record InjectStorageFault(TimeSpan Lasts);
 
 /// <summary>The status of this node's storages, by name.</summary>
-internal sealed record StorageStatuses(ImmutableSortedDictionary<string, StorageSight> ByName);
+internal sealed record StorageStatuses(ImmutableSortedDictionary<string, StorageSight> ByName)
+{
+    /// <summary>The <see cref="ProbeSettings.Tolerance"/>; null unless a storage is down.</summary>
+    public TimeSpan? ToleranceWhileDown { get; init; }
+}
 
 /// <summary>This node's replica names its cluster.</summary>
 internal sealed record ClusterKnown(Guid Cluster);

@@ -70,7 +70,8 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
         /// <summary>This order, or only a report if the guest's storage works again.</summary>
         public Order Rechecked(GuestReport? guest, IReadOnlyDictionary<string, StorageSight> storages) =>
             LostStorage is { } storage && !storages.GetValueOrDefault(storage).HasFailed
-            && guest is { State: GuestState.Running, KnowsNoCopy: false, Writes: not WriteFailure.Persistent }
+            && guest is { State: GuestState.Running, KnowsNoCopy: false }
+            && !guest.NeedsNewProcess(storages.GetValueOrDefault(storage))
                 ? new Attest(Session, Id, Token) { Epoch = Epoch }
                 : this;
     }

@@ -183,6 +183,8 @@ internal sealed partial record LocalManager
                 KnowsNoCopy = guest.SeemsGone || guest.IsExiting || (known.KnowsNoCopy && guest.IsWaiting),
                 HasMovedDisk = guest.HasMovedDisk,
                 Writes = guest.Writes,
+                ShowsWriteErrors = guest.ShowsWriteErrors,
+                StorageContact = guest.StorageContact,
             };
             var next = observed == known || ExitedDuringScan.Contains(guest.ProcessId) ? this : With(observed);
             var seemsGone = (guest.SeemsGone || guest.IsExiting) && known.State != GuestState.Starting;

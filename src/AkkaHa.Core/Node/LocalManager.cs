@@ -147,6 +147,8 @@ internal sealed partial record LocalManager(Session Session)
                 Standstill = staysPaused ? known!.Standstill : guest.Standstill,
                 Operation = isSameCopy ? known!.Operation : null,
                 Writes = isSameCopy ? known!.Writes : WriteFailure.None,
+                ShowsWriteErrors = isSameCopy && known!.ShowsWriteErrors,
+                StorageContact = isSameCopy ? known!.StorageContact : StorageContact.Unknown,
                 KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id),
             })
             .Do(new LocalEffect.Report())

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Host;
 
 /// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
 internal sealed class GuestLister(
-    IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing, ReplacedImages images)
+    IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing, ReplacedImages images, StorageContacts contacts)
 {
     private volatile int[] _incomingProcesses = [];
 
@@ -60,6 +60,7 @@ internal sealed class GuestLister(
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];
+        guests = contacts.AddTo(guests, copies);
         images.Note(guests, copies, catalog.Managed);
         return guests.Count == 0 ? guests : catalog.NoteRunning(guests, [.. copies.Select(copy => copy.Guest.Id)]);
     }

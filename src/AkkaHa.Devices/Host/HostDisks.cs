@@ -27,6 +27,8 @@ internal sealed class HostDisks(TimeProvider time) : IHostDisks
 
     public bool IsImage(string disk) => OpenImages.IsFile(disk);
 
+    public TimeSpan? StorageSilence(int pid) => StorageSessions.Silence(pid);
+
     public bool DropUnsentWrites(IReadOnlyList<GuestTraits> guests) => UnsentWrites.Drop(guests);
 
     public bool HasQueuedWrites(GuestTraits guest) => QueuedWrites.AnyOf(guest);

@@ -21,13 +21,15 @@ namespace AkkaHa.Devices.Host;
 /// <inheritdoc cref="IVmHost" />
 internal sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IUnmanagedCount, IAsyncDisposable
+        IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IUnmanagedCount, IStorageContacts,
+        IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
     private readonly HostGate _gate;
     private readonly GuestCatalog _catalog;
     private readonly GuestLister _lister;
+    private readonly StorageContacts _contacts;
     private readonly GuestScanner _scanner;
     private readonly GuestStopper _stopper;
     private readonly GuestStarter _starter;
@@ -61,7 +63,8 @@ internal sealed class VmHost
         _gate = new HostGate(host.BootTime);
         _catalog = new GuestCatalog(hypervisor, host, _outgoing, volumes);
         ReplacedImages = new ReplacedImages(host.Time, host.Disks);
-        _lister = new GuestLister(hypervisor, _catalog, _outgoing, ReplacedImages);
+        _contacts = new StorageContacts(host.Time, host.Disks);
+        _lister = new GuestLister(hypervisor, _catalog, _outgoing, ReplacedImages, _contacts);
         _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing);
         _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, host.Time);
         var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, host.Time);
@@ -148,6 +151,8 @@ internal sealed class VmHost
 
     IDisposable? IOperationEvents.WatchOperations(Action onChange) =>
         DriverSet.Find<IOperationEvents>(_hypervisor)?.WatchOperations(onChange);
+
+    void IStorageContacts.FollowStorageContacts(TimeSpan? tolerance) => _contacts.Follow(tolerance);
 
     /// <summary>Loads the guests that the previous daemon knew.</summary>
     public void Recall() => _catalog.Restore();

@@ -19,6 +19,12 @@ internal interface IHostDisks
 
     Task<Dictionary<string, DiskOverlay>> OverlaysAsync(IEnumerable<string> disks, Predicate<string> isKnown);
 
+    /// <summary>
+    /// How long a process has had no answer for one of its network disks: the maximum if it is not connected, and null
+    /// if it has no such disk or cannot be inspected.
+    /// </summary>
+    TimeSpan? StorageSilence(int pid);
+
     bool DropUnsentWrites(IReadOnlyList<GuestTraits> guests);
 
     bool HasQueuedWrites(GuestTraits guest);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
@@ -24,6 +25,10 @@ internal static class PathAccess
     private const int BlockSize = 4096;
     private const int DontNeed = 4;
 
+    // These concern a whole mount, and not only the probe's file: EIO, ENODEV, EROFS, ECONNABORTED, ENOTCONN,
+    // ESHUTDOWN, ETIMEDOUT, EHOSTDOWN, EHOSTUNREACH, ESTALE and EREMOTEIO.
+    private static readonly int[] MountErrors = [5, 19, 30, 103, 107, 108, 110, 112, 113, 116, 121];
+
     /// <exception cref="IOException">This process has no file descriptor left. The storage may be fine.</exception>
     public static ProbeResult Run(IReadOnlyList<string> request)
     {
@@ -32,7 +37,7 @@ internal static class PathAccess
             return request switch
             {
                 [Exists, var path] => Result(FileNumbers.OwnerOf(path) is null ? $"{path} does not exist" : null),
-                [ReadDevices, var path] => Result(DeviceProblem(path)),
+                [ReadDevices, var path] => Result(DeviceProblem(path), StorageFault.IoError),
                 [WriteRecord, var path, var node, var text, var marker, var storage] =>
                     WriteAndRead(path, node, text, marker, storage),
                 _ => throw new ArgumentException(
@@ -42,13 +47,16 @@ internal static class PathAccess
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             var isDenied = e is UnauthorizedAccessException or { HResult: LibC.EAcces } && request[0] == WriteRecord;
-            return Result(e.Message.TrimEnd('.') + (isDenied
+            var advice = isDenied
                 ? ". If the export squashes root, create .akkaha in it on the server, and run: chown -R nobody .akkaha"
-                : ""));
+                : "";
+            var fault = MountErrors.Contains(e.HResult) ? StorageFault.IoError : StorageFault.Refused;
+            return Result(e.Message.TrimEnd('.') + advice, fault);
         }
     }
 
-    private static ProbeResult Result(string? problem) => new(problem is null, TimeSpan.Zero, problem);
+    private static ProbeResult Result(string? problem, StorageFault fault = StorageFault.Refused) =>
+        problem is null ? new(true, TimeSpan.Zero) : ProbeResult.Failure(fault, problem);
 
     // A block storage has no place for a record outside a guest's disk. A missing LUN says nothing about the others.
     private static string? DeviceProblem(string path)

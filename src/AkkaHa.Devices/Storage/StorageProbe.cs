@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
@@ -47,16 +48,23 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
 
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
     {
+        if (storage.CephLogin is not null)
+            CephPool.RenewLogins();
+        // After a lazy unmount, guests keep their files.
         if (storage.MountProblem() is { } problem)
-            return new ProbeResult(false, TimeSpan.Zero, $"{storage.Name}: {problem}.");
+            return ProbeResult.Failure(StorageFault.Refused, $"{storage.Name}: {problem}.");
         var started = time.GetTimestamp();
         var result = await RunAsync(deadline, cancellationToken).ConfigureAwait(false);
         var (latency, title) = (time.GetElapsedTime(started), $"{storage.Name} ({storage.Path})");
         var limit = deadline.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
         if (result is null)
-            return new(false, latency, $"{title} did not answer within {limit} s.");
+        {
+            var hang = ProbeResult.Failure(StorageFault.Hang, $"{title} did not answer within {limit} s.", latency);
+            return hang with { FollowsLateAnswer = Access.HasAnsweredLate };
+        }
+
         if (!result.Succeeded)
-            return new(false, latency, $"{title} failed: {result.Error}");
+            return ProbeResult.Failure(result.Fault, $"{title} failed: {result.Error}", latency);
         Memory?.Remember();
         return result with { Latency = latency };
     }
@@ -77,10 +85,16 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
             _hangingTool = answer.LeftBehind;
             if (answer.TimedOut)
                 return null;
-            if (answer.Succeeded || storage.Type != StorageType.Rbd || CephOutages.Contains(answer.Exit.Code))
-                return new(answer.Succeeded, TimeSpan.Zero, answer.Succeeded ? null : answer.LastWords);
+            if (answer.Succeeded)
+                return new(true, TimeSpan.Zero);
+            // These tools use neither the session nor the devices of a running guest.
+            if (storage.Type != StorageType.Rbd || CephOutages.Contains(answer.Exit.Code))
+                return ProbeResult.Failure(StorageFault.Refused, answer.LastWords);
             if (!Path.Exists(storage.Path))
-                return new(false, TimeSpan.Zero, $"{answer.LastWords} (set the storage's pool, user and keyring)");
+            {
+                return ProbeResult.Failure(
+                    StorageFault.Refused, $"{answer.LastWords} (set the storage's pool, user and keyring)");
+            }
         }
 
         return await Access.RunAsync([PathAccess.ReadDevices, storage.Path], deadline, cancellationToken)

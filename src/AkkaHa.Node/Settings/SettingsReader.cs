@@ -88,7 +88,8 @@ internal static class SettingsReader
             Plugins = plugins,
             Storages = StorageSettingsReader.Storages(root, [.. nodes.Keys]),
             HealthCommands = HealthCommands(root.Child("health")),
-            StorageProbing = StorageSettingsReader.Probing(root.Child("storage-probe")),
+            StorageProbing = StorageSettingsReader.Probing(root.Child("storage-probe"))
+                .Tolerating(timing.SilentGrace),
             FenceDevices = devices,
             FenceLevels = FenceSettingsReader.Levels(root.Child("fencing"), nodes, devices),
             Quorum = Quorum(root.Child("quorum")),

@@ -34,6 +34,9 @@ internal static partial class SharedDisks
     /// <summary>The disk that a name refers to.</summary>
     public static string Resolve(string name) => Disk().Match(name) is { Success: true } disk ? disk.Value : name;
 
+    /// <summary>Whether the guest's process connects to the disk itself, instead of opening a file.</summary>
+    public static bool IsExport(string name) => name.Contains("nbd", StringComparison.Ordinal);
+
     private static string[] NamesOf(string disk) => (disk[^1] - '0') % 2 == 0 ? Files : Exports;
 
     [GeneratedRegex("(vm|ct)-[0-9]+")]

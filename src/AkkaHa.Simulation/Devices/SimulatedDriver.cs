@@ -40,6 +40,8 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
 
     protected SimulatedWorld World => machine.World;
 
+    private bool CountsErrors => this is not SimulatedCommands && !machine.IsHypervisorSilent;
+
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(this is ILiveMigration, AcpiShutdown: true, "simulated"));
 
@@ -278,6 +280,9 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
         return !machine.KillsHang && !World.BehaviourOf(guest.Id).FailsStop(machine.Name);
     }
 
+    private bool MeetsErrors(Guest guest) =>
+        World.Settings.HasStorage && machine.Storage == StorageState.Failing && guest.Executes;
+
     private RunningGuest Describe(Guest guest) => new(
         guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
         guest.IsHeld ? RunState.Paused : machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
@@ -288,7 +293,10 @@ internal abstract class SimulatedDriver(string kind, Machine machine, Coroutines
             : guest.MayHaveMigrated ? Standstill.MovedAway
             : guest.Pause,
         Operation = guest.Operation,
-        Writes = guest.HasStaleHandles ? WriteFailure.Persistent : WriteFailure.None,
+        Writes = guest.HasStaleHandles || (CountsErrors && MeetsErrors(guest))
+            ? WriteFailure.Persistent
+            : WriteFailure.None,
+        ShowsWriteErrors = CountsErrors,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };

@@ -31,6 +31,14 @@ internal sealed class SimulatedKernel(Machine machine) : IProcessTable, IHostDis
 
     public bool AreWritesOver(IReadOnlyList<GuestTraits> guests) => !guests.Any(HasQueuedWrites);
 
+    public TimeSpan? StorageSilence(int pid)
+    {
+        var guest = machine.Guests.Values.FirstOrDefault(each => each.ProcessId == pid);
+        if (guest?.Definition.Disks.Any(disk => SharedDisks.IsExport(disk.Path)) != true)
+            return null;
+        return machine.Storage == StorageState.Hanging ? TimeSpan.MaxValue : TimeSpan.Zero;
+    }
+
     public bool DropUnsentWrites(IReadOnlyList<GuestTraits> guests) => true;
 
     public IReadOnlyList<NetworkMount> Shares() => [];

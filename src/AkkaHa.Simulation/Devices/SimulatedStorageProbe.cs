@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Simulation.World;
 
@@ -29,9 +30,11 @@ internal sealed class SimulatedStorageProbe(Machine machine, Coroutines process)
         await process.Delay(takes);
         return machine.Storage switch
         {
+            StorageState.Healthy when machine.IsProbeRefused =>
+                ProbeResult.Failure(StorageFault.Refused, "permission denied", takes),
             StorageState.Healthy => new ProbeResult(true, takes),
-            StorageState.Failing => new ProbeResult(false, takes, "input/output error"),
-            _ => new ProbeResult(false, takes, "it does not answer"),
+            StorageState.Failing => ProbeResult.Failure(StorageFault.IoError, "input/output error", takes),
+            _ => ProbeResult.Failure(StorageFault.Hang, "it does not answer", takes),
         };
     });
 }

@@ -101,11 +101,11 @@ internal sealed class QuietDays
         Step("cancel-shutdown", lasts: 35);
     }
 
-    // Clients retry at their own times.
+    // Clients retry at their own times, some only after the tolerance.
     private void NasReboot()
     {
         var outage = _chance.Between(12, 45);
-        var delays = Nodes.Select(_ => _chance.Is(0.4) ? 0 : _chance.Between(1, 60)).ToList();
+        var delays = Nodes.Select(_ => _chance.Is(0.4) ? 0 : _chance.Between(1, 120)).ToList();
         _faults.AddRange(
             Nodes.Zip(delays, (node, delay) => new Fault(FaultKind.StorageHangs, _now, outage + delay, [node])));
         _now += outage + delays.Max() + 20;

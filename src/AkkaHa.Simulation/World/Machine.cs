@@ -165,6 +165,9 @@ internal sealed class Machine
     /// <summary>How its writes to the heartbeat areas fare where its reads succeed.</summary>
     public StorageState HeartbeatWrites { get; set; }
 
+    /// <summary>Whether the storage refuses the daemon's probe, although it serves the guests.</summary>
+    public bool IsProbeRefused { get; set; }
+
     public bool WritesFail { get; set; }
 
     public bool IsUplinkDown { get; set; }

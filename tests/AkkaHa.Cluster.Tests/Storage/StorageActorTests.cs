@@ -3,6 +3,7 @@ using Akka.TestKit;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Tests.Storage;
@@ -31,7 +32,7 @@ public sealed class StorageActorTests : ActorTests
         Seen("nfs", s => s is { IsUp: false, HasFailed: false });
         Event(EventKinds.StorageDown, "pve1 cannot access storage nfs");
         Seen("nfs", s => s is { IsUp: false, HasFailed: true });
-        Event(EventKinds.StorageDown, "applying each affected guest's on-storage-failure policy");
+        Event(EventKinds.StorageDown, "on-storage-failure now applies to guests whose own I/O fails");
 
         _nfs.Fails = false;
         Seen("nfs", s => s is { IsUp: true, HasFailed: false });
@@ -39,19 +40,15 @@ public sealed class StorageActorTests : ActorTests
     }
 
     [Fact]
-    public void A_storage_that_cannot_be_probed_gets_no_new_guests_and_is_not_marked_failed()
+    public void A_storage_that_cannot_be_probed_gets_no_new_guests_and_says_nothing_about_running_ones()
     {
-        var actor = Start();
+        Start();
         Seen("nfs", s => s.IsUp);
 
         _nfs.CannotBegin = true;
         Seen("nfs", s => s is { IsUp: false, HasFailed: false });
-        Event(EventKinds.StorageDown, "pve1 cannot probe the storage nfs");
-        // Twice the time after which a failing storage is given up.
-        var before = _nfs.Probes;
-        Await(() => _nfs.Probes > before + 30);
-        actor.Tell(WatchStorages.Instance, TestActor);
-        Assert.Equal(new StorageSight(IsUp: false), ExpectMsg<StorageStatuses>(Patience).ByName["nfs"]);
+        Event(EventKinds.StorageDown, "the probe could not run");
+        Seen("nfs", s => s is { HasFailed: true, Fault: StorageFault.Refused });
 
         _nfs.CannotBegin = false;
         Seen("nfs", s => s.IsUp);

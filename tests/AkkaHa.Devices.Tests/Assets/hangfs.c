@@ -1,7 +1,7 @@
 /* A FUSE file system that mirrors a directory and hangs on command, as an NFS mount whose server is gone.
  *
  * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS].
- * While FOLDER.hang exists no call returns, and the first makes FOLDER.held.
+ * While FOLDER.hang exists no call returns, and the first makes FOLDER.held. With FOLDER.flushes, that includes close.
  *
  * FOLDER.isolated imitates pmxcfs on an isolated node: a rename blocks for the milliseconds in that file and fails with
  * EPERM, later ones fail with EACCES, and reads work. */
@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static char folder[4096], hang[4200], held[4200], isolated[4200];
+static char folder[4096], hang[4200], held[4200], flushes[4200], isolated[4200];
 
 static int status(int result) { return result < 0 ? -errno : result; }
 
@@ -108,6 +108,15 @@ static int do_readdir(const char *path, void *list, fuse_fill_dir_t add, off_t o
     return status(closedir(directory));
 }
 
+/* The kernel stops sending these after the first ENOSYS. */
+static int do_flush(const char *path, struct fuse_file_info *fi)
+{
+    if (access(flushes, F_OK))
+        return -ENOSYS;
+    REAL(path);
+    return 0;
+}
+
 static int do_release(const char *path, struct fuse_file_info *fi) { return status(close(fi->fh)); }
 
 /* Files keep their inode numbers, as on a server. */
@@ -120,7 +129,7 @@ static void *do_init(struct fuse_conn_info *connection, struct fuse_config *conf
 static const struct fuse_operations operations = {
     .init = do_init, .getattr = do_getattr, .mkdir = do_mkdir, .unlink = do_unlink, .chmod = do_chmod, .truncate = do_truncate, .statfs = do_statfs,
     .rename = do_rename, .create = do_create, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync,
-    .fsyncdir = do_fsyncdir, .readdir = do_readdir, .release = do_release,
+    .fsyncdir = do_fsyncdir, .readdir = do_readdir, .flush = do_flush, .release = do_release,
 };
 
 int main(int argc, char **argv)
@@ -129,6 +138,7 @@ int main(int argc, char **argv)
         return 2;
     snprintf(hang, sizeof hang, "%s.hang", folder);
     snprintf(held, sizeof held, "%s.held", folder);
+    snprintf(flushes, sizeof flushes, "%s.flushes", folder);
     snprintf(isolated, sizeof isolated, "%s.isolated", folder);
     /* Disable the kernel's caches. */
     char *arguments[] = {argv[0], "-f", "-oattr_timeout=0,entry_timeout=0", argv[1], argv[3], NULL};

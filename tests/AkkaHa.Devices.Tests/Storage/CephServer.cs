@@ -36,6 +36,8 @@ public sealed class CephServer : IAsyncLifetime, IDisposable
         PidFile.Write(_folder["ceph-mds.a.pid"], child.Process.Id);
     }
 
+    public void SignalOsd(int signal) => Assert.True(PidFile.Open(_folder["ceph-osd.0.pid"])!.Signal(signal));
+
     public Task InitializeAsync() =>
         LabCeph.Obstacle is null ? _ceph.StartAsync([], Real.Tools, CancellationToken.None) : Task.CompletedTask;
 

@@ -2,8 +2,12 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Heartbeats;
@@ -12,7 +16,7 @@ namespace AkkaHa.Devices.Tests.Storage;
 
 /// <summary>Everything here is done as a user with <c>profile rbd</c>.</summary>
 [Trait("Tier", "System")]
-[Requires("ceph-mon", "ceph-osd", "ceph", "qemu-io")]
+[Requires("ceph-mon", "ceph-osd", "ceph", "qemu-io", "qemu-system-x86_64")]
 public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDisposable
 {
     private readonly ConcurrentQueue<string> _log = new();
@@ -47,6 +51,60 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
 
         await Real.EventuallyAsync<string?>(() => ProbeAsync(own), error => error is not null, "a failed probe");
         Assert.Null(await ProbeAsync(own));
+    }
+
+    [Fact]
+    public async Task A_new_keyring_ends_the_old_session_once_its_key_works()
+    {
+        var own = ceph.Access with { User = "rotated", Keyring = Path.Combine(ceph.Directory, "rotated.keyring") };
+        string[] create = ["auth", "get-or-create", "client.rotated", "mon", "profile rbd", "osd", "profile rbd"];
+        string Session() => CephPool.Of(own).Use(connection => CephSession.Address(connection.Cluster));
+        await File.WriteAllTextAsync(own.Keyring, await ceph.AdminAsync("ceph", create));
+        Assert.Null(await ProbeAsync(own));
+        var first = Session();
+
+        await Real.RunAsync("ceph-authtool", "--create-keyring", own.Keyring, "--gen-key", "--name", "client.rotated");
+        Assert.Null(await ProbeAsync(own));
+        await ceph.AdminAsync("ceph", "auth", "rm", "client.rotated");
+        Assert.Equal(first, Session());
+        await File.WriteAllTextAsync(own.Keyring, await ceph.AdminAsync("ceph", create));
+
+        await Real.EventuallyAsync<string?>(() => ProbeAsync(own), _ => Session() != first, "a new session");
+        await Real.EventuallyAsync(
+            () => ceph.AdminAsync("ceph", "--admin-daemon", Path.Combine(ceph.Directory, "ceph-mon.a.asok"), "sessions"),
+            sessions => !sessions.Contains(first.Split('/')[1], StringComparison.Ordinal),
+            "the end of the old session");
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task An_idle_QEMU_is_in_contact_with_its_pool_until_its_OSD_falls_silent()
+    {
+        var disk = RbdPath.WithLogin($"rbd:{Image("idle")}", "ceph", [ceph.Storage]);
+        using var qemu = ChildProcess.Start(new(
+            "qemu-system-x86_64", ["-machine", "none", "-display", "none", "-drive", $"if=none,format=raw,file={disk}"]));
+        var contacts = new StorageContacts(Real.Time, new HostDisks(Real.Time));
+        contacts.Follow(tolerance: TimeSpan.FromSeconds(1));
+        Task AwaitAsync(StorageContact expected) => Real.EventuallyAsync(
+            () => contacts.AddTo([new("vm-1", Guid.Empty, qemu.Process.Id, RunState.Running)], [])[0].StorageContact,
+            contact => contact == expected,
+            $"{expected}");
+        try
+        {
+            await AwaitAsync(StorageContact.Answered);
+            // Its pings alone keep the contact.
+            await Real.EventuallyAsync(() => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s > 3, "a pause");
+            await Real.EventuallyAsync(() => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s < 3, "a ping");
+            ceph.SignalOsd(LibC.SigStop);
+            await AwaitAsync(StorageContact.CutOff);
+            ceph.SignalOsd(LibC.SigCont);
+            await AwaitAsync(StorageContact.Answered);
+        }
+        finally
+        {
+            ceph.SignalOsd(LibC.SigCont);
+            qemu.KillTree();
+        }
     }
 
     [Fact]

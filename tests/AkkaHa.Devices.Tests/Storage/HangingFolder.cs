@@ -14,10 +14,12 @@ internal sealed class HangingFolder : IAsyncDisposable
 
     public string Path { get; }
 
-    public static async Task<HangingFolder> StartAsync(TempFolder folder)
+    public static async Task<HangingFolder> StartAsync(TempFolder folder, bool hangsOnClose = false)
     {
         Directory.CreateDirectory(folder["hanging"]);
         File.WriteAllText(folder["hanging/ready"], "");
+        if (hangsOnClose)
+            File.WriteAllText(folder["hanging.flushes"], "");
         var hanging = new HangingFolder(folder["hanging"], folder["hanging.mnt"]);
         hanging._fuse = await FuseProgram.StartAsync(folder, "hangfs", folder["hanging.mnt"], folder["hanging"], "ready");
         return hanging;
@@ -33,6 +35,8 @@ internal sealed class HangingFolder : IAsyncDisposable
 
     /// <summary>Waits until a call hangs.</summary>
     public Task HeldAsync() => Real.EventuallyAsync(() => File.Exists(_backing + ".held"), held => held, "a call that hangs");
+
+    public Task KillServerAsync() => _fuse.KillAsync();
 
     public async ValueTask DisposeAsync()
     {

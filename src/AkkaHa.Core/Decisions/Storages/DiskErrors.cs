@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Storages;
@@ -30,5 +31,5 @@ internal static class DiskErrors
 
     private static bool Works(NodeReport report, string storage) =>
         !report.Storages.TryGetValue(storage, out var status)
-            || status is { IsReachable: true, Space: not StorageSpace.Full };
+            || ((status.IsReachable || status.Fault == StorageFault.Refused) && status.Space != StorageSpace.Full);
 }

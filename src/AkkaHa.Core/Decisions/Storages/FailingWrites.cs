@@ -29,20 +29,27 @@ internal static class FailingWrites
         let guest = found.Guest
         where seen.LastingWriteFailures.Contains(guest.Id)
             && guest.Definition.OnStorageFailure != StorageFailurePolicy.Nothing
-            && found.Host.Of(guest.Id) is { Writes: WriteFailure.Persistent, Operation: null }
+            && found.Report.Operation is null
             && !found.Host.HasReplacedDisk(guest.Id)
             && StoragesOf(guest, found.Host).All(storage => storage is { IsUp: true, Space: not StorageSpace.Full })
-        from storage in guest.Running.Storages.Take(1)
+        from storage in guest.Running.Storages
+            .Where(name => found.Report.NeedsNewProcess(found.Host.Storages.GetValueOrDefault(name))).Take(1)
         select new LeaveStorage(guest.Id, storage, Target: null) { AreWritesFailing = true };
 
-    private static IEnumerable<(ResourceRecord Guest, NodeReport Host)> Find(ClusterState state, Observations seen) =>
+    private static IEnumerable<(ResourceRecord Guest, NodeReport Host, GuestReport Report)> Find(
+        ClusterState state, Observations seen) =>
         from host in seen.OnlineReports(state)
         from report in host.Guests.Values
-        where report is { Writes: not WriteFailure.None, State: GuestState.Running, IsStill: false }
+        where report is { HasDiskError: true, State: GuestState.Running }
         let guest = state.Resources.GetValueOrDefault(report.Id)
         where guest is { IsWanted: true, Actual: ActualState.Started } && guest.Owner == host.Session
             && StoragesOf(guest, host).All(storage => storage.IsReachable)
-        select (guest, host);
+            && (!report.IsStill || IsPausedSinceOutage(report, StoragesOf(guest, host)))
+        select (guest, host, report);
+
+    // Any other pause may be due to a full thin pool, after which the guest continues with its memory.
+    private static bool IsPausedSinceOutage(GuestReport guest, IEnumerable<StorageSight> storages) =>
+        guest.Standstill == Standstill.DiskError && storages.Any(storage => storage.IsBackFromFailure);
 
     private static IEnumerable<StorageSight> StoragesOf(ResourceRecord guest, NodeReport host) =>
         host.Storages.Where(storage => guest.Running.Storages.Contains(storage.Key)).Select(storage => storage.Value);

@@ -7,19 +7,23 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Storages;
 
 /// <summary>
-/// Handles guests whose node has lost one of their storages. A guest that no other node can run is left in place, so
-/// that it can continue when a storage that failed everywhere returns.
+/// Handles guests that have lost one of their storages on their node. A guest that could not start elsewhere is left in
+/// place, so that it can continue when the storage returns.
 /// </summary>
 internal static class StorageFailures
 {
     // Such a start usually fails by itself before this.
     private static readonly TimeSpan StuckStart = TimeSpan.FromSeconds(15);
 
+    private sealed record Affected(ResourceRecord Resource, string Storage, StorageImpact Impact);
+
     public static IEnumerable<LeaveStorage> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         PlacementRound? round = null;
-        foreach (var (resource, storage) in Stranded(state, seen))
+        foreach (var (resource, storage, impact) in AffectedGuests(state, seen))
         {
+            if (impact != StorageImpact.Lost || resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing)
+                continue;
             if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true
                 || seen.HasReplacedDisk(state, resource))
                 continue;
@@ -73,67 +77,65 @@ internal static class StorageFailures
         where storage.Value is { HasFailed: true, IsShared: true } or { RecordsFail: true }
         where state.Resources.Values.Any(
             resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
-        where !Stranded(state, seen, all: true).Any(
-            stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
+        where !AffectedGuests(state, seen).Any(
+            affected => affected.Storage == storage.Key && affected.Resource.Owner?.Node == node.Name)
         let failure = storage.Value.RecordsFail ? "cannot keep owner records for" : "cannot access"
         let text = $"{node.Name} {failure} storage {storage.Key}, so it accepts no guest with a disk there. "
             + "Run 'akkaha storage status' for details"
         select new Problem(ProblemKinds.StorageDown, storage.Key, text) { Node = node.Name };
 
     private static IEnumerable<Problem> LeftGuests(ClusterState state, Observations seen) =>
-        from stranded in Stranded(state, seen, all: true)
-        let resource = stranded.Resource
-        let hasFailed = seen.Reports[resource.Owner!.Value.Node].Storages[stranded.Storage].HasFailed
-        let isReturning = IsOutageShared(stranded.Storage, seen)
-            && seen.Reports.Values.Any(report => report.Storages.GetValueOrDefault(stranded.Storage).IsUp)
-        let text = $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
-            + $"{stranded.Storage}: "
-            + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing
-                ? "its on-storage-failure is nothing"
-                : !hasFailed
-                ? "its on-storage-failure applies after storage-probe.fail-after, or later on multipath"
-                : isReturning
-                ? "the other nodes had lost it too, so it may be about to return there"
-                : "no other node can run it now")
-        select new Problem(ProblemKinds.GuestWithoutStorage, $"{resource.Id}", text)
+        from affected in AffectedGuests(state, seen)
+        let node = affected.Resource.Owner!.Value.Node
+        let storage = seen.Reports[node].Storages[affected.Storage]
+        let isStuckAlone = affected.Impact == StorageImpact.Blocked
+            && storage is { HasFailed: true, IsTolerated: false } && !IsOutageShared(affected.Storage, seen)
+        let text = $"{affected.Resource.Id} remains on {node}, which cannot access storage {affected.Storage}: "
+            + WhyItRemains(affected, seen)
+        select new Problem(ProblemKinds.GuestWithoutStorage, $"{affected.Resource.Id}", text)
         {
-            Node = resource.Owner?.Node,
-            AlertAfter = hasFailed ? AlertRule.Brief : AlertRule.Usual,
+            Node = node,
+            AlertAfter = storage.HasFailed ? AlertRule.Brief : AlertRule.Usual,
+            Remedy = isStuckAlone
+                ? new($"akkaha fence off {node}", "if the storage stays away; all its guests restart elsewhere")
+                : null,
         };
 
-    private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(
-        ClusterState state, Observations seen, bool all = false)
+    private static string WhyItRemains(Affected guest, Observations seen)
+    {
+        if (guest.Resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing)
+            return "its on-storage-failure is nothing";
+        var isReturning = IsOutageShared(guest.Storage, seen)
+            && seen.Reports.Values.Any(report => report.Storages.GetValueOrDefault(guest.Storage).IsUp);
+        return guest.Impact switch
+        {
+            StorageImpact.Blocked => "the storage is slow or hangs there. "
+                + "The guest cannot start elsewhere while the kernel holds its requests",
+            StorageImpact.Tolerated => "its on-storage-failure applies if its own I/O keeps failing",
+            _ when isReturning => "the other nodes had lost it too, so it may be about to return there",
+            _ => "no other node can run it now",
+        };
+    }
+
+    private static IEnumerable<Affected> AffectedGuests(ClusterState state, Observations seen)
     {
         // Usually no storage has failed, and that case must be cheap.
-        Dictionary<NodeName, List<string>>? lost = null;
-        foreach (var node in state.Nodes.Values)
-        {
-            if (seen.ReportOf(node) is not { Storages.IsEmpty: false } report)
-                continue;
-            foreach (var (name, status) in report.Storages)
-            {
-                if (!status.HasFailed && !(all && status.IsFailing))
-                    continue;
-                lost ??= [];
-                if (!lost.TryGetValue(node.Name, out var names))
-                    lost[node.Name] = names = [];
-                names.Add(name);
-            }
-        }
-
-        if (lost is null)
+        if (!seen.Reports.Values.Any(report => report.Storages.Values.Any(IsDown)))
             yield break;
         foreach (var (_, resource) in state.Resources)
         {
             if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner }
-                || !lost.TryGetValue(owner.Node, out var names)
-                || (!all && resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing))
+                || seen.ReportOf(state.Nodes[owner.Node]) is not { } host)
                 continue;
             // After a live disk move, only the definition has the new location, which the operator enters.
-            var isMoved = seen.ReportOf(state.Nodes[owner.Node])?.Of(resource.Id) is { HasMovedDisk: true };
-            var disk = (isMoved ? resource.Definition : resource.Running).Disks.FirstOrDefault(d => names.Contains(d.Storage));
-            if (disk is not null)
-                yield return (resource, disk.Storage);
+            var written = host.Of(resource.Id) is { HasMovedDisk: true } ? resource.Definition : resource.Running;
+            var disks = written.Disks.Where(disk => IsDown(host.Storages.GetValueOrDefault(disk.Storage)))
+                .OrderBy(disk => !host.Storages[disk.Storage].HasFailed).ToList();
+            var impact = disks.Count > 0 ? StorageImpacts.Of(resource.Definition, disks, host) : StorageImpact.None;
+            if (impact != StorageImpact.None)
+                yield return new Affected(resource, disks[0].Storage, impact);
         }
     }
+
+    private static bool IsDown(StorageSight storage) => storage.HasFailed || storage.IsFailing;
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Decisions.Storages;
 
@@ -36,7 +37,10 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     public StorageSight Status => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
     {
         IsJustBack = IsAvailable == true && JustBackUntil is not null,
-        IsFailing = IsAvailable == false && Failures > 0,
+        IsFailing = IsFailing,
+        Fault = IsFailing ? Fault : default,
+        IsTolerated = IsFailing && IsTolerated,
+        IsBackFromFailure = IsAvailable == true && HasRecentlyFailed,
         RecordsFail = IsAvailable == true && RecordProblem is not null,
         HasOnePath = IsAvailable == true && LastGood?.Multipath?.Paths == 1,
         Space = Space,
@@ -46,7 +50,18 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
 
     private StorageSpace Space { get; init; }
 
-    // Whether on-storage-failure applies. A storage that has just answered is no reason to kill a guest.
+    private bool IsFailing => IsAvailable == false && Failures > 0;
+
+    private StorageFault Fault { get; init; }
+
+    private bool IsTolerated { get; init; }
+
+    private bool HasRecentlyFailed { get; init; }
+
+    // Since when it has been down without any answer, however late.
+    private TimeSpan? SilentSince { get; init; }
+
+    // Whether on-storage-failure may apply. A storage that has just answered is no reason to kill a guest.
     private bool HasFailed { get; init; }
 
     private int Successes { get; init; }
@@ -81,10 +96,17 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             : settings.FailAfter;
         // While multipath queues a killed guest's writes, the guest could not start elsewhere anyway.
         var isOverdue = now - downSince >= failAfter && (HasFailed || probe.Multipath is not { IsWaiting: true });
+        var hasFailed = !probe.Succeeded && isOverdue;
+        var silentSince = probe.Succeeded || probe.FollowsLateAnswer ? now : SilentSince ?? now;
         var next = this with
         {
             IsAvailable = isAvailable,
-            HasFailed = !probe.Succeeded && isOverdue,
+            HasFailed = hasFailed,
+            Fault = probe.Fault,
+            SilentSince = isAvailable ? null : silentSince,
+            IsTolerated = now - silentSince < settings.Tolerance,
+            HasRecentlyFailed = (hasFailed && probe.Fault is StorageFault.Hang or StorageFault.IoError)
+                || (HasRecentlyFailed && now < justBackUntil),
             LastGood = probe.Succeeded ? probe : LastGood,
             LastError = probe.Error ?? probe.RecordProblem ?? LastError,
             RecordProblem = probe.Succeeded ? probe.RecordProblem : RecordProblem,
@@ -96,18 +118,6 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
         };
         return (next, [.. next.EventsSince(this, failAfter)]);
     }
-
-    /// <summary>
-    /// The probe could not run. A node that is out of processes or file descriptors knows as little as before its first
-    /// probe: it accepts no new guest, and abandons none.
-    /// </summary>
-    public (StorageHealth Next, ImmutableList<StorageEvent> News) NotProbed(string why) => (
-        HasFailed ? this : new StorageHealth(Node, Storage, IsShared),
-        IsAvailable == true
-            ? [new StorageEvent(
-                IsGood: false,
-                $"{Node} cannot probe the storage {Storage}; no guest that uses it is placed there until it can: {why}")]
-            : []);
 
     private StorageSpace SpaceAfter(ProbeResult probe, ProbeSettings settings)
     {
@@ -138,7 +148,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"{Node} has had no access to storage {Storage} for {failAfter.TotalSeconds:0} s: "
-                    + $"applying each affected guest's on-storage-failure policy"));
+                    + $"on-storage-failure now applies to guests whose own I/O fails"));
         }
     }
 }

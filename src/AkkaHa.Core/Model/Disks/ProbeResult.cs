@@ -11,9 +11,18 @@ namespace AkkaHa.Core.Model;
 internal sealed record ProbeResult(
     bool Succeeded, TimeSpan Latency, string? Error = null, long? TotalBytes = null, long? UsedBytes = null)
 {
+    /// <summary>How it failed, if it did.</summary>
+    internal StorageFault Fault { get; init; }
+
+    /// <summary>Whether the previous probe has succeeded after its deadline, as on a slow storage.</summary>
+    internal bool FollowsLateAnswer { get; init; }
+
     /// <summary>Why ownership records fail although the storage responds; null if they work.</summary>
     internal string? RecordProblem { get; init; }
 
     /// <summary>Null if the storage is not on multipath devices.</summary>
     internal MultipathState? Multipath { get; init; }
+
+    internal static ProbeResult Failure(StorageFault fault, string error, TimeSpan latency = default) =>
+        new(Succeeded: false, latency, error) { Fault = fault };
 }

@@ -1,10 +1,12 @@
+using AkkaHa.Core.Model.Disks;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>The status of a storage on one node.</summary>
 /// <param name="IsUp">Whether a guest could start on it there.</param>
 /// <param name="IsShared">Whether all nodes see the same content, so that its guests can start elsewhere.</param>
 /// <param name="HasFailed">
-/// Whether it has been down so long that its guests count as failed. A short outage only blocks new starts.
+/// Whether it has been down for <see cref="ProbeSettings.FailAfter"/>. A shorter outage only blocks new starts.
 /// </param>
 internal readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool HasFailed = false)
 {
@@ -13,6 +15,15 @@ internal readonly record struct StorageSight(bool IsUp, bool IsShared = true, bo
 
     /// <summary>Whether its probes fail, even if not yet for as long as <c>fail-after</c>.</summary>
     internal bool IsFailing { get; init; }
+
+    /// <summary>How its probes fail, if they do.</summary>
+    internal StorageFault Fault { get; init; }
+
+    /// <summary>Whether its probes fail, but it has answered within <see cref="ProbeSettings.Tolerance"/>.</summary>
+    internal bool IsTolerated { get; init; }
+
+    /// <summary>Whether it <see cref="IsJustBack"/> from an outage that may have cost its guests their locks.</summary>
+    internal bool IsBackFromFailure { get; init; }
 
     /// <summary>Whether it is down only because ownership records fail. Running guests are unaffected.</summary>
     internal bool RecordsFail { get; init; }

@@ -70,6 +70,11 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <inheritdoc cref="GuestReport.Writes" />
     internal WriteFailure Writes { get; init; }
 
+    /// <inheritdoc cref="GuestReport.ShowsWriteErrors" />
+    internal bool ShowsWriteErrors { get; init; }
+
+    internal StorageContact StorageContact { get; init; }
+
     /// <inheritdoc cref="GuestReport.HasMovedDisk" />
     public bool HasMovedDisk { get; init; }
 

@@ -114,6 +114,21 @@ internal sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, T
     /// <summary>Whether its writes failed at the last scan.</summary>
     internal WriteFailure Writes { get; init; }
 
+    /// <summary>Whether its driver sees every failed write, so that <see cref="Writes"/> can rule one out.</summary>
+    internal bool ShowsWriteErrors { get; init; }
+
+    internal StorageContact StorageContact { get; init; }
+
+    /// <summary>Whether it has met an I/O error, and is not known to have recovered.</summary>
+    internal bool HasDiskError => Writes != WriteFailure.None || Standstill == Standstill.DiskError;
+
+    /// <summary>
+    /// Whether its process has lost a disk for good. After an outage of its storage, one error that nothing has cleared
+    /// is enough: a guest that has gone read-only or is paused produces no second one.
+    /// </summary>
+    internal bool NeedsNewProcess(StorageSight storage) =>
+        Writes == WriteFailure.Persistent || (HasDiskError && storage.IsBackFromFailure);
+
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 

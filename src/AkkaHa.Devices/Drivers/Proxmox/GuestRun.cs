@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
@@ -35,6 +37,13 @@ internal sealed class GuestRun(int firstPid)
 
     public FailedWrites FailedWrites { get; private set; } = new();
 
+    public AbortedFileSystems Volumes { get; } = new();
+
+    /// <summary>Whether one of a container's <see cref="Volumes"/> was aborted at the last check.</summary>
+    public bool HasAbortedVolume { get; set; }
+
+    public WriteFailure Writes => HasAbortedVolume ? WriteFailure.Persistent : FailedWrites.State;
+
     /// <summary>The backup task that held the guest when its process exited, or has held it since.</summary>
     public ProxmoxTask? Backup { get; set; }
 
@@ -46,6 +55,7 @@ internal sealed class GuestRun(int firstPid)
     public void Attach(ProcessStat? process)
     {
         (Process, Status, FailedWrites) = (process, null, new());
+        HasAbortedVolume = false;
         if (process is null)
             return;
         var commandLine = new HostProcess(process).CommandLine;

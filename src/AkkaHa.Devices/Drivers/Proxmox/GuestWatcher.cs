@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
@@ -6,6 +7,7 @@ using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Inventory.Qmp;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
@@ -77,7 +79,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
                 Standstill = pauseReason,
                 Operation = ProxmoxOperation.OfLocked(cluster, id)
                     ?? (pauseReason == Standstill.PlatformTask ? _unnamedTask : null),
-                Writes = run.FailedWrites.State,
+                Writes = run.Writes,
+                ShowsWriteErrors = run.Status is not null,
                 Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
             };
         }
@@ -144,6 +147,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         {
             // vzdump stops a container without a task, and may unlock a small one before the next poll.
             run.Backup = ProxmoxTask.Locking(cluster.Host, id, cluster.Last) is { IsBackup: true } task ? task : null;
+            CheckVolumes(run);
             return;
         }
 
@@ -172,6 +176,17 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
                 && !view.Online.ContainsKey(view.Guests[id].Node))
                 _processes.Kill(id, sparesMonitor: false);
         }
+    }
+
+    private void CheckVolumes(GuestRun run)
+    {
+        if (IsWithin(_countersAt, CountersInterval))
+            return;
+        _countersAt = cluster.Time.GetTimestamp();
+        var mounts = _processes.Container(id)?.Processes() is [var init, ..]
+            ? ProcFs.OrDefault(() => Mounts.Of(init.Id.ToString(CultureInfo.InvariantCulture)))
+            : null;
+        run.HasAbortedVolume = run.Volumes.AnyAmong(mounts ?? []);
     }
 
     private async Task HandleExitAsync(GuestRun run)

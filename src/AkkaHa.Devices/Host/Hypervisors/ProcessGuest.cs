@@ -11,6 +11,7 @@ namespace AkkaHa.Devices.Host.Hypervisors;
 internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess process)
 {
     private volatile Func<bool>? _isStopOpen;
+    private bool _isQemu;
 
     public string Name => name;
 
@@ -34,12 +35,16 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     /// <inheritdoc cref="RunningGuest.SinceReboot" />
     protected virtual TimeSpan? SinceReboot => null;
 
+    // An embedded program may speak QMP without having its counters.
+    private bool IsQemu => _isQemu = _isQemu || HostInventory.Find(process.Id) is { IsQemu: true };
+
     public RunningGuest Report(RunState state) => new(name, uuid, process.Id, state)
     {
         Token = Token,
         Standstill = state is RunState.Paused or RunState.Stopped ? PauseReason : Standstill.None,
         IsExiting = KillSent,
         Writes = FailedWrites.State,
+        ShowsWriteErrors = state != RunState.Unknown && IsQemu,
         SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };

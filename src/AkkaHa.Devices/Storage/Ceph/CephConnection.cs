@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Storage.Ceph;
@@ -25,6 +26,9 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
 
     public nint Pool { get; private set; }
 
+    /// <summary>The <see cref="CephLoginFiles.Fingerprint"/> just before its login.</summary>
+    public string? Keys { get; private set; }
+
     /// <exception cref="IOException">The pool cannot be opened.</exception>
     public static CephConnection Open(CephAccess access, TimeSpan? timeout = null)
     {
@@ -47,6 +51,14 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
 
     /// <summary>Limits how long a later command waits for the monitors, and is sent again.</summary>
     public void LimitCommandsTo(TimeSpan timeout) => Set("rados_mon_op_timeout", Seconds(timeout));
+
+    /// <summary>A setting of this client; empty if it has none.</summary>
+    public string Option(string name)
+    {
+        var value = new byte[4096];
+        _ = LibCeph.GetOption(handle, name, value, (nuint)value.Length);
+        return Encoding.UTF8.GetString(value).TrimEnd('\0');
+    }
 
     /// <summary>Returns a result unless it is an error.</summary>
     /// <exception cref="IOException">It is an error; the errno is the exception's HResult.</exception>
@@ -95,6 +107,7 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
         Set("rbd_cache", "false");
         Set("admin_socket", "");
         Set("log_file", "");
+        Keys = CephLoginFiles.Fingerprint(this);
         Check(
             LibCeph.Connect(cluster),
             $"connect to {_access.Monitors ?? "the monitors"} with {_access.Keyring ?? "its default keyring"}");

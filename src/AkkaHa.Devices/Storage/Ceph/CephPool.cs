@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 
@@ -12,6 +13,7 @@ internal sealed class CephPool
 
     private readonly CephAccess _access;
     private readonly Lock _connecting = new();
+    private readonly DeviceThread _renewal = new("Ceph login", abandonedLimit: 1);
     private CephConnection? _connection;
 
     private CephPool(CephAccess access)
@@ -22,6 +24,16 @@ internal sealed class CephPool
     }
 
     public static CephPool Of(CephAccess access) => _pools.GetOrAdd(access, key => new CephPool(key));
+
+    /// <summary>
+    /// Logs in again wherever a keyring has changed. Ceph keeps a session whose key was replaced, and a migration of
+    /// keys waits for such sessions to end. The old session stays until the new key works. It does not block.
+    /// </summary>
+    public static void RenewLogins()
+    {
+        foreach (var pool in _pools.Values)
+            pool._renewal.EndsWithin(() => BestEffort.Try(pool.RenewLogin), TimeSpan.Zero);
+    }
 
     /// <summary>Part of an object; null if it does not exist.</summary>
     public byte[]? Read(string name, int limitBytes, long offset = 0) => Use(ceph =>
@@ -80,6 +92,37 @@ internal sealed class CephPool
         {
             if (isHeld)
                 connection!.DangerousRelease();
+        }
+    }
+
+    // Neither the keyring nor the login may hold up other calls, such as the storage heartbeat.
+    private void RenewLogin()
+    {
+        CephConnection? old;
+        var isHeld = false;
+        lock (_connecting)
+        {
+            old = _connection;
+            old?.DangerousAddRef(ref isHeld);
+        }
+
+        try
+        {
+            if (old is null || CephLoginFiles.Fingerprint(old) is not { } keys || keys == old.Keys)
+                return;
+            var unused = CephConnection.Open(_access);
+            lock (_connecting)
+            {
+                if (_connection == old)
+                    (_connection, unused) = (unused, old);
+            }
+
+            unused.Dispose();
+        }
+        finally
+        {
+            if (isHeld)
+                old!.DangerousRelease();
         }
     }
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage.Ceph;
@@ -18,6 +19,7 @@ internal sealed class CephProbe(StorageDefinition storage, CephAccess access, Ti
 
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
     {
+        CephPool.RenewLogins();
         var started = time.GetTimestamp();
         try
         {
@@ -26,7 +28,11 @@ internal sealed class CephProbe(StorageDefinition storage, CephAccess access, Ti
         }
         catch (Exception e) when (e is IOException or TimeoutException)
         {
-            return new ProbeResult(false, time.GetElapsedTime(started), $"{storage.Name}: {e.Message.TrimEnd('.')}.");
+            // Guests have their own sessions, which outlive a key or its capabilities.
+            var hasTimedOut = e is TimeoutException or { HResult: -LibCeph.TimedOut };
+            var fault = hasTimedOut ? StorageFault.Hang : StorageFault.Refused;
+            var error = $"{storage.Name}: {e.Message.TrimEnd('.')}.";
+            return ProbeResult.Failure(fault, error, time.GetElapsedTime(started));
         }
     }
 

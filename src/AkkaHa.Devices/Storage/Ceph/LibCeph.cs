@@ -39,6 +39,9 @@ internal static unsafe partial class LibCeph
     [LibraryImport(Rados, EntryPoint = "rados_conf_set", StringMarshalling = Utf8)]
     public static partial int SetOption(nint cluster, string option, string value);
 
+    [LibraryImport(Rados, EntryPoint = "rados_conf_get", StringMarshalling = Utf8)]
+    public static partial int GetOption(nint cluster, string option, Span<byte> value, nuint length);
+
     [LibraryImport(Rados, EntryPoint = "rados_connect")]
     public static partial int Connect(nint cluster);
 

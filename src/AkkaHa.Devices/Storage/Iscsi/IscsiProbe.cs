@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
@@ -31,6 +32,8 @@ internal sealed class IscsiProbe(StorageDefinition storage, IscsiAccess access, 
         var problem = result.TimedOut
             ? FormattableString.Invariant($"did not answer within {deadline.TotalSeconds:0.#} s.")
             : $"failed: {result.LastWords.Replace($"Could not open '{options}': ", "", StringComparison.Ordinal)}";
-        return new ProbeResult(false, result.Elapsed, $"{storage.Name} ({access.Url}) {problem}");
+        // Guests have their own sessions, which outlive a password.
+        var fault = result.TimedOut ? StorageFault.Hang : StorageFault.Refused;
+        return ProbeResult.Failure(fault, $"{storage.Name} ({access.Url}) {problem}", result.Elapsed);
     }
 }

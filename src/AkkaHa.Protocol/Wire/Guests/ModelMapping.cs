@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
@@ -202,6 +203,9 @@ internal static class ModelMapping
             Failing = s.Value.IsFailing,
             RecordsFail = s.Value.RecordsFail,
             OnePath = s.Value.HasOnePath,
+            Fault = (int)s.Value.Fault,
+            Tolerated = s.Value.IsTolerated,
+            BackFromFailure = s.Value.IsBackFromFailure,
         }));
         foreach (var guest in report.Guests.Values)
         {
@@ -223,6 +227,8 @@ internal static class ModelMapping
                 ShutDown = guest.IsShutDown,
                 AskedToStop = guest.WasAskedToStop,
                 WriteFailure = (int)guest.Writes,
+                ShowsWriteErrors = guest.ShowsWriteErrors,
+                StorageContact = (int)guest.StorageContact,
                 WriterPlatform = guest.IsWriterPlatform,
                 Standstill = (int)guest.Standstill,
             };
@@ -268,6 +274,9 @@ internal static class ModelMapping
                         IsFailing = s.Failing,
                         RecordsFail = s.RecordsFail,
                         HasOnePath = s.OnePath,
+                        Fault = (StorageFault)s.Fault,
+                        IsTolerated = s.Tolerated,
+                        IsBackFromFailure = s.BackFromFailure,
                         Space = (StorageSpace)s.Space,
                     },
                     StringComparer.Ordinal),
@@ -348,6 +357,8 @@ internal static class ModelMapping
         Writes = System.Enum.IsDefined((WriteFailure)wire.WriteFailure)
             ? (WriteFailure)wire.WriteFailure
             : WriteFailure.Seen,
+        ShowsWriteErrors = wire.ShowsWriteErrors,
+        StorageContact = (StorageContact)wire.StorageContact,
         // Earlier versions report a pause without its reason, and later ones may add reasons.
         Standstill = !wire.Still ? Standstill.None
             : HasKnownPauseReason(wire) ? (Standstill)wire.Standstill

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Tests.Decisions.Storages;
 
@@ -38,7 +39,7 @@ public sealed class StorageHealthTests
             "10 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO",
             "15 s bad: down",
             "20 s bad: down",
-            "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: applying each affected guest's on-storage-failure policy",
+            "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: on-storage-failure now applies to guests whose own I/O fails",
             "30 s good: down",
             "35 s good: up. pve1 can access storage nfs again",
             "40 s bad: up",
@@ -94,6 +95,41 @@ public sealed class StorageHealthTests
         Probe(outage + string.Concat(Enumerable.Repeat(" good", goodProbes)));
 
         Assert.Equal(isJustBack, _health.Status.IsJustBack);
+    }
+
+    [Fact]
+    public void The_tolerance_counts_from_the_last_answer_however_late()
+    {
+        Hang(until: 65);
+        Assert.True(_health.Status is { HasFailed: true, IsTolerated: true, Fault: StorageFault.Hang });
+        Hang(from: 70, until: 70);
+        Assert.False(_health.Status.IsTolerated);
+
+        Hang(from: 75, until: 75, isLate: true);
+        Hang(from: 80, until: 140);
+
+        Assert.True(_health.Status.IsTolerated);
+    }
+
+    [Theory]
+    [InlineData(10, 100, false)]
+    [InlineData(60, 100, true)]
+    [InlineData(60, 300, false)]
+    public void Only_a_recent_long_outage_may_have_cost_the_guests_their_locks(int outage, int now, bool expected)
+    {
+        Hang(until: outage);
+
+        for (var at = outage + 5; at <= now; at += 5)
+            _health = _health.After(new(true, TimeSpan.Zero), _settings, TimeSpan.FromSeconds(at)).Next;
+
+        Assert.Equal(expected, _health.Status.IsBackFromFailure);
+    }
+
+    private void Hang(int until, int from = 0, bool isLate = false)
+    {
+        var probe = ProbeResult.Failure(StorageFault.Hang, "no answer") with { FollowsLateAnswer = isLate };
+        for (var at = from; at <= until; at += 5)
+            _health = _health.After(probe, _settings, TimeSpan.FromSeconds(at)).Next;
     }
 
     private List<string> Probe(string results)
