@@ -182,7 +182,8 @@ internal sealed class FenceActor : TimedActor
             case FenceStep.Poll(var nodes, var round):
                 foreach (var node in nodes)
                     Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(node, round)));
-                Timers.StartSingleTimer("call", new PollEnded(round), LivenessPoll.Timeout);
+                var delay = nodes.Select(_node.DelayOf).DefaultIfEmpty().Max();
+                Timers.StartSingleTimer("call", new PollEnded(round), LivenessPoll.TimeoutFor(delay));
                 break;
             case FenceStep.Identify(var level):
                 Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, Stopped))).PipeTo(

@@ -23,8 +23,15 @@ internal sealed record LivenessPoll(
     /// <summary>A polled node that has not replied within this time counts as silent.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
+    // A reply shows that its node had power during the reading only if no host can boot in between.
+    private static readonly TimeSpan LongestTimeout = TimeSpan.FromSeconds(5);
+
     /// <summary>Whether the poll confirms the reading without waiting for its timeout.</summary>
     public bool IsPassed => Awaited.IsEmpty && !WasTargetReachable;
+
+    /// <summary>The timeout if the slowest link to a polled node has this round trip.</summary>
+    public static TimeSpan TimeoutFor(TimeSpan delay) =>
+        Timeout + (2 * delay) is var timeout && timeout < LongestTimeout ? timeout : LongestTimeout;
 
     /// <summary>
     /// The lost or offline nodes that a level may be reading by mistake. A node is ruled out if the level read on while
