@@ -158,7 +158,12 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default) =>
-        Send(HttpMethod.Put, $"v1/nodes/{Escape(node)}/maintenance", new Maintenance(enabled), stop);
+        PutMaintenanceAsync(node, new(enabled), stop);
+
+    /// <inheritdoc />
+    public Task<Committed> PutMaintenanceAsync(
+        string node, Maintenance maintenance, CancellationToken stop = default) =>
+        Send(HttpMethod.Put, $"v1/nodes/{Escape(node)}/maintenance", maintenance, stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default) =>

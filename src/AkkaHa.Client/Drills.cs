@@ -107,6 +107,10 @@ public sealed record NewDrill
     /// </summary>
     public bool AllGuests { get; set; }
 
+    /// <summary>Whether to restart guests that the drill moves, and that cannot migrate live.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
+
     /// <summary>Whether to start even if the cluster cannot tolerate losing the node.</summary>
     public bool Force { get; set; }
 }
@@ -131,6 +135,10 @@ public sealed record DrillTimes
     /// Whether the drill affects all guests on the node. Otherwise all but the canaries are moved away first.
     /// </summary>
     public bool AllGuests { get; set; }
+
+    /// <summary>Whether to restart guests that the drill moves, and that cannot migrate live.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
 }
 
 /// <summary>A recurring drill.</summary>

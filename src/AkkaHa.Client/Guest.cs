@@ -132,6 +132,10 @@ public sealed record Guest
 
     /// <summary>The health check for the running guest; null for none.</summary>
     public HealthCheck? Health { get; set; }
+
+    /// <summary>Whether a change of its group or failback may restart guests. It is not stored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
 }
 
 /// <summary>A disk of a guest.</summary>

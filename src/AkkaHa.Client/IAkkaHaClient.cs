@@ -77,8 +77,11 @@ public interface IAkkaHaClient
     /// <summary>Removes an affinity rule.</summary>
     Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop = default);
 
-    /// <summary>Takes a node into maintenance, or out of it.</summary>
+    /// <summary>Takes a node into maintenance, or out of it. It is refused if a guest would be restarted.</summary>
     Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default);
+
+    /// <summary>Takes a node into maintenance, or out of it, and can allow downtime.</summary>
+    Task<Committed> PutMaintenanceAsync(string node, Maintenance maintenance, CancellationToken stop = default);
 
     /// <summary>The progress of the current or last rolling maintenance.</summary>
     Task<RollingMaintenance> GetRollingAsync(CancellationToken stop = default);

@@ -73,6 +73,10 @@ public sealed record Move
     /// checks for running copies still apply. It also overrides admission control, for a relocation too.
     /// </summary>
     public bool Force { get; set; }
+
+    /// <summary>Whether to restart guests that must run together with it and cannot migrate live.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
 }
 
 /// <summary>Nodes that resources prefer, are restricted to, or avoid.</summary>
@@ -93,6 +97,10 @@ public sealed record Group
 
     /// <summary>Whether its resources move back automatically when a preferred node returns.</summary>
     public bool Failback { get; set; }
+
+    /// <summary>Whether this request may restart guests that cannot migrate live. It is not stored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
 }
 
 /// <summary>A rule that keeps resources on the same node or on different nodes.</summary>
@@ -112,11 +120,20 @@ public sealed record Affinity
 
     /// <summary>The resources; at least two.</summary>
     public required IReadOnlyList<string> Resources { get; set; }
+
+    /// <summary>Whether this request may restart guests that cannot migrate live. It is not stored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
 }
 
 /// <summary>Whether a node is in maintenance.</summary>
 /// <param name="Enabled">True to drain the node and exclude it from placement; false to end maintenance.</param>
-public sealed record Maintenance(bool Enabled);
+public sealed record Maintenance(bool Enabled)
+{
+    /// <summary>Whether to restart the guests that cannot migrate live, when they leave or return.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AllowDowntime { get; set; }
+}
 
 /// <summary>Notice of a node's planned reboot or shutdown.</summary>
 /// <param name="Kind">Whether the node reboots or shuts down.</param>

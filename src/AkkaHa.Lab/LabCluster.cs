@@ -295,7 +295,7 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>Submits a command once, and returns when it is committed.</summary>
     /// <exception cref="OperatorException">It was refused, or its outcome is unknown.</exception>
     public Task<CommandAccepted> Submit(NodeName node, LogCommand command) =>
-        _client.Ask(Plan.Endpoint(node), new Submit(command), CommandTimeout);
+        _client.Ask(Plan.Endpoint(node), new Submit(command) { AllowsDowntime = true }, CommandTimeout);
 
     /// <summary>
     /// Submits a command, and retries while its outcome is unknown: all nodes share one host, which may be busy.

@@ -65,6 +65,28 @@ public sealed class ClientTests
         Assert.True(((RemoveResource)orders[4]).Purge);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Every_order_that_may_restart_a_guest_carries_the_permission(bool isAllowed)
+    {
+        await using var api = await ServedApi.Start();
+        using var node = AkkaHaClient.Local(api.Socket);
+        var resource = await node.GetResourceAsync("vm:100");
+        var move = new Move { Target = "pve1", AllowDowntime = isAllowed };
+        var group = new Group { Nodes = new Dictionary<string, int> { ["pve1"] = 1 }, AllowDowntime = isAllowed };
+
+        await node.PutMaintenanceAsync("pve1", new(Enabled: true) { AllowDowntime = isAllowed });
+        await node.MigrateAsync(resource.Id, move);
+        await node.RelocateAsync(resource.Id, move);
+        await node.PutGroupAsync("fast", group);
+        await node.PutAffinityAsync(
+            "pair", new() { Kind = AffinityKind.Apart, Resources = ["vm:100", "vm:101"], AllowDowntime = isAllowed });
+        await node.ChangeResourceAsync(resource.Id, resource.Guest with { AllowDowntime = isAllowed }, resource.Digest);
+
+        Assert.Equal(Enumerable.Repeat(isAllowed, 6), api.Asked.OfType<Submit>().Select(order => order.AllowsDowntime));
+    }
+
     [Fact]
     public async Task A_call_to_a_node_without_a_daemon_says_that_none_is_running()
     {

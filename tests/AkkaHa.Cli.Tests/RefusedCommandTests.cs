@@ -57,6 +57,16 @@ public sealed partial class RefusedCommandTests : IDisposable
         var added = await Give("add", "vm:101", "--disk", "lab:none.raw", "--state", "stopped");
         Assert.Equal(0, added.ExitCode);
         Assert.Contains($"there is no {lab.Folder}/shared/none.raw", added.Error, StringComparison.Ordinal);
+
+        // An embedded guest cannot migrate live, so it is restarted when it leaves and when it returns.
+        var home = (string)(await lab.Status("pve3"))["resources"]![0]!["node"]!;
+        foreach (var order in (string[][])[["--enable", "--wait"], ["--disable"]])
+        {
+            var unasked = await Give(["maintenance", home, .. order]);
+            Assert.Equal(2, unasked.ExitCode);
+            Assert.Contains("vm:100 cannot migrate live", unasked.Error, StringComparison.Ordinal);
+            Assert.Equal(0, (await Give(["maintenance", home, .. order, "--allow-downtime"])).ExitCode);
+        }
     }
 
     [GeneratedRegex(@"digest: +(\d+)")]

@@ -33,7 +33,7 @@ internal static class ConfigSamples
         new ChangeConfig { Text = "a", ReadsDisk = true, Without = Node, Secrets = [Secret], BasedOn = 3, IsDryRun = true, By = "me" },
         new NodeConfigResult(Node, Revision) { Error = "no", Changes = ["+ a"], NeedRestart = ["a"] },
         new ConfigReport(7, [new(Node, default)], [Node]),
-        new ChangeNode(Node, true) { By = "me" },
+        new ChangeNode(Node, true) { By = "me", AllowsDowntime = true },
         new NodeChangeProgress("emptying"),
         new ConfigBundle(Revision, [Secret]),
         new StageConfig(new(Revision, [Secret]), Revision, true),

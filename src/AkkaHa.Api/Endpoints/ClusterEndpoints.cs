@@ -63,7 +63,7 @@ internal static class ClusterEndpoints
         }).WithName("listNodes").WithSummary("List all nodes.");
         nodes.MapPut("/{name}/maintenance",
                 (HttpContext http, string name, Client.Maintenance maintenance, CancellationToken stop) =>
-                    client(http).SetMaintenanceAsync(name, maintenance.Enabled, stop))
+                    client(http).PutMaintenanceAsync(name, maintenance, stop))
             .WithName("setMaintenance").WithSummary("Enable or disable maintenance mode, which drains a node.");
         nodes.MapPost("/{name}/leave", (HttpContext http, string name, Leave leave) =>
                 gateway.SubmitCommand(http, new BeginLeave(new NodeName(name), (Core.State.LeaveKind)leave.Kind)))

@@ -66,7 +66,10 @@ export function build(root) {
     const label = addsCanary ? 'Add a canary and run' : 'Run';
     if (!await sure(question, label, { word: drill.force && node, details })) return;
     if (addsCanary && !await startCanary(node)) return;
-    const offers = { '--force': ['Force'], '--guests all': ['all its guests'], '--canary': ['Add a canary'] };
+    const offers = {
+      '--force': ['Force'], '--guests all': ['all its guests'], '--canary': ['Add a canary'],
+      '--allow-downtime': ['Allow downtime'],
+    };
     const begun = await order(`Drill on ${node} started`, 'POST', '/v1/drills', drill, offers);
     if (begun) location.hash = `#/drill/${begun.index}`;
   }
@@ -79,17 +82,21 @@ function drillFields(id) {
   const guests = select('guests', [['false', 'canaries only'], ['true', 'all its guests']]);
   const node = h('select', { id: `${id}-node`, required: true });
   const rto = h('input', { id: `${id}-rto`, type: 'number', min: '1', step: 'any', value: '60', required: true });
+  const downtime = h('input', { id: `${id}-downtime`, type: 'checkbox' });
   [kind.id, guests.id] = [`${id}-kind`, `${id}-guests`];
   return {
     elements: [
       h('div', { class: 'wide' }, field('Type', kind)), field('Node', node), field('RTO (s)', rto),
-      field('Affected guests', guests),
+      field('Affected guests', guests), field('Allow downtime', downtime, 'for guests that cannot migrate live'),
     ],
     offerNodes: names => setOptions(node, names),
-    read: () =>
-      ({ kind: kind.value, node: node.value, rtoSeconds: Number(rto.value), allGuests: guests.value === 'true' }),
+    read: () => ({
+      kind: kind.value, node: node.value, rtoSeconds: Number(rto.value), allGuests: guests.value === 'true',
+      ...(downtime.checked && { allowDowntime: true }),
+    }),
     write(drill) {
       [kind.value, node.value, rto.value, guests.value] = [drill.kind, drill.node, drill.rtoSeconds, drill.allGuests];
+      downtime.checked = Boolean(drill.allowDowntime);
     },
   };
 }

@@ -5,7 +5,7 @@ import { h, showNew, warning } from './dom.js';
 import { titleOf } from './names.js';
 import { tell } from './notice.js';
 import { forceBox } from './options.js';
-import { failure, forcible, form, may } from './orders.js';
+import { downtimeOffer, failure, forcible, form, may } from './orders.js';
 import { settingsFields } from './settings.js';
 
 export function build(root, id) {
@@ -41,18 +41,19 @@ export function build(root, id) {
     editor.hidden = false;
   }
 
-  async function save(isForced, offers) {
+  async function save(isForced, offers, allowDowntime) {
     if (fields.conflict()) {
       fields.conflict().focus();
       return tell('Not saved: someone else has changed the same setting. Choose which value to keep.', 'bad');
     }
     const sent = digest;
     try {
-      await send('PATCH', `${path}?digest=${sent}&force=${isForced}`, fields.changes());
+      await send('PATCH', `${path}?digest=${sent}&force=${isForced}`, { ...fields.changes(), allowDowntime });
     } catch (error) {
       if (error instanceof Refused) await get(path).then(follow, () => {});
       const isOvertaken = error instanceof Refused && digest !== sent;
-      return isOvertaken ? save(isForced, offers) : tell(failure(error, offers), 'bad');
+      if (isOvertaken) return save(isForced, offers, allowDowntime);
+      return tell(failure(error, { ...downtimeOffer(() => save(isForced, offers, true)), ...offers }), 'bad');
     }
     tell(`${titleOf(id)} saved.`);
     location.hash = `#/guest/${id}`;

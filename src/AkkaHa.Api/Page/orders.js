@@ -29,11 +29,18 @@ export async function order(text, method, path, body, offers) {
     if (number === newest) tell(`${text}.`);
     return answer;
   } catch (error) {
-    tell(failure(error, offers), 'bad');
+    const again = () => order(text, method, path, { ...body, allowDowntime: true }, offers);
+    tell(failure(error, { ...downtimeOffer(again), ...offers }), 'bad');
     return false;
   } finally {
     refresh();
   }
+}
+
+// What a refusal offers if the command would restart guests. 'again' repeats it with downtime allowed.
+export function downtimeOffer(again) {
+  const question = 'Shut down the guests that cannot migrate live, and start them on another node?';
+  return { '--allow-downtime': ['Allow downtime', async () => await sure(question, 'Restart them') && again()] };
 }
 
 // For a command that can be forced. 'act' gets whether to force it, and what a refusal should offer.

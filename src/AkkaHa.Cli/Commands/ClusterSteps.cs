@@ -87,7 +87,8 @@ internal abstract class ClusterSteps(
     {
         stop.ThrowIfCancellationRequested();
         Print(what);
-        return Ask(new Submit(command) { SkipsAdmission = true, TakesOver = takesOver });
+        // A switch carries over the other manager's drains and rules, which restart the same guests there.
+        return Ask(new Submit(command) { SkipsAdmission = true, AllowsDowntime = true, TakesOver = takesOver });
     }
 
     /// <summary>Runs a script on a node, and returns its output.</summary>

@@ -9,6 +9,8 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>Builds commands that connect to a node, and that turn errors into a message and an exit code.</summary>
 internal static class OperatorCommand
 {
+    private const string DowntimeFlag = "--allow-downtime";
+
     /// <summary>
     /// A command that also takes the options that select the node. <paramref name="read"/> validates the input before
     /// connecting, and returns the action to run.
@@ -43,16 +45,25 @@ internal static class OperatorCommand
             var command = build(parsed);
             return async (client, endpoint, _) =>
             {
-                await Commit(client, endpoint, command).ConfigureAwait(false);
+                await Commit(client, endpoint, command, downtime: parsed.AllowsDowntime()).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
 
     /// <summary>Submits a log command, and prints what has changed.</summary>
-    public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command, bool force = false) =>
-        PrintCommit(client.Ask(endpoint, new Submit(command) { SkipsAdmission = force }));
+    public static Task Commit(
+        OperatorClient client, NodeEndpoint endpoint, LogCommand command, bool force = false, bool downtime = false) =>
+        PrintCommit(client.Ask(endpoint, new Submit(command) { SkipsAdmission = force, AllowsDowntime = downtime }));
 
     public static Option<bool> ForceOption() => new("--force") { Description = "Override admission control." };
+
+    public static Option<bool> DowntimeOption() =>
+        new(DowntimeFlag) { Description = "Restart guests that must move and cannot migrate live." };
+
+    /// <summary>False for a command without <see cref="DowntimeOption"/>.</summary>
+    public static bool AllowsDowntime(this ParseResult parsed) =>
+        parsed.CommandResult.Command.Options.FirstOrDefault(each => each.Name == DowntimeFlag) is Option<bool> option
+        && parsed.GetValue(option);
 
     public static async Task PrintCommit(Task<CommandAccepted> order)
     {

@@ -80,6 +80,8 @@ internal sealed class CommandIntake(
         var (commands, refusal) = Submissions.Decide(before, signed, observed, crm.Settings);
         if (refusal is null && !submit.SkipsAdmission)
             refusal = AdmissionControl.Refusal(before, commands, observed, crm.Settings.Placement);
+        if (refusal is null && !submit.AllowsDowntime)
+            refusal = Downtime.Refusal(before, commands, observed, crm.Settings.Placement);
         if (refusal is not null)
         {
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });

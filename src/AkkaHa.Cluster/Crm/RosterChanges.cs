@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
@@ -66,9 +67,16 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
 
     private object Remove(ChangeNode request)
     {
-        var step = NodeRemoval.Next(log.Committed, request.Node, observer.Current());
+        var seen = observer.Current();
+        var step = NodeRemoval.Next(log.Committed, request.Node, seen);
         if (step.Command is { } command && ClusterStateMachine.Refusal(log.Projected, command) is null)
+        {
+            if (!request.AllowsDowntime
+                && Downtime.Refusal(log.Projected, [command], seen, crm.Settings.Placement) is { } downtime)
+                return BadInput(downtime);
             log.Offer([command], ActorRefs.Nobody, request.By);
+        }
+
         return step.Refusal is { } reason ? BadInput(reason) : new NodeChangeProgress(step.WaitsFor ?? "");
     }
 }

@@ -33,6 +33,9 @@ internal static class RequiredLevels
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 
         NoteFollowed => FeatureLevel.Release06,
+
+        BeginDrill { AllowsDowntime: true } or ScheduleDrill { Schedule.AllowsDowntime: true } =>
+            FeatureLevel.Release07,
         _ => FeatureLevel.Oldest,
     };
 }

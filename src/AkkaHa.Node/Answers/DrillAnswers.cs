@@ -25,6 +25,7 @@ internal static class DrillAnswers
     {
         Rto = Time.FromApi(drill.RtoSeconds, "rtoSeconds"),
         RisksAll = drill.AllGuests,
+        AllowsDowntime = drill.AllowDowntime,
         IsForced = drill.Force,
     };
 
@@ -37,6 +38,7 @@ internal static class DrillAnswers
                 WindowSeconds = s.Window.TotalSeconds,
                 RtoSeconds = s.Rto.TotalSeconds,
                 AllGuests = s.RisksAll,
+                AllowDowntime = s.AllowsDowntime,
             },
             DrillCalendar.Next(s), s.Skipped))];
 
@@ -47,6 +49,7 @@ internal static class DrillAnswers
             Window = Time.FromApi(times.WindowSeconds, "windowSeconds"),
             Rto = Time.FromApi(times.RtoSeconds, "rtoSeconds"),
             RisksAll = times.AllGuests,
+            AllowsDowntime = times.AllowDowntime,
         });
 
     private static DrillReport Of(Drill drill, Drill? before)

@@ -72,6 +72,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
                         Digest = digest ?? record.ChangedIndex,
                     },
                     force,
+                    guest.AllowDowntime,
                     stop).ConfigureAwait(false);
             }
             catch (AkkaHaException e) when (digest is null && e.Status != HttpStatusCode.GatewayTimeout)
@@ -95,15 +96,18 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
             Digest = change.Digest,
         },
         change.Force,
+        downtime: false,
         stop);
 
     public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop) =>
         SubmitAsync(
-            () =>
-                Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true }, move.Force, stop);
+            () => Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true },
+            move.Force,
+            move.AllowDowntime,
+            stop);
 
     public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop) =>
-        SubmitAsync(() => Moving(id, move, MoveKind.Relocate), move.Force, stop);
+        SubmitAsync(() => Moving(id, move, MoveKind.Relocate), move.Force, move.AllowDowntime, stop);
 
     public Task<Committed> RestartAsync(string id, CancellationToken stop) =>
         SubmitAsync(() => new RestartResource(ResourceId.Parse(id)), stop);
@@ -122,7 +126,11 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
             () => new ResourceQuery(null), StatusAnswers.Groups, stop);
 
     public Task<Committed> PutGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
-        SubmitAsync(() => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline }, stop);
+        SubmitAsync(
+            () => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline },
+            force: false,
+            group.AllowDowntime,
+            stop);
 
     /// <summary>Creates a group, and refuses to replace a different one of that name.</summary>
     public Task<Committed> AddGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
@@ -144,13 +152,22 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         {
             ByZone = rule.Zones,
         }),
+        force: false,
+        rule.AllowDowntime,
         stop);
 
     public Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop) =>
         SubmitAsync(() => new RemoveAffinity(new RuleName(name)), stop);
 
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop) =>
-        SubmitAsync(() => new SetMaintenance(new NodeName(node), enabled), stop);
+        PutMaintenanceAsync(node, new(enabled), stop);
+
+    public Task<Committed> PutMaintenanceAsync(string node, Client.Maintenance maintenance, CancellationToken stop) =>
+        SubmitAsync(
+            () => new SetMaintenance(new NodeName(node), maintenance.Enabled),
+            force: false,
+            maintenance.AllowDowntime,
+            stop);
 
     public Task<RollingMaintenance> GetRollingAsync(CancellationToken stop) =>
         node.AskAsync(() => new RollingQuery(), RollingAnswers.Of, stop);
@@ -308,10 +325,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => new ResourceQuery(ResourceId.Parse(id)), (ResourceReply reply) => reply.Resources[0], stop);
 
     private Task<Committed> SubmitAsync(Func<LogCommand> command, CancellationToken stop) =>
-        SubmitAsync(command, force: false, stop);
+        SubmitAsync(command, force: false, downtime: false, stop);
 
-    private Task<Committed> SubmitAsync(Func<LogCommand> command, bool force, CancellationToken stop) =>
-        CommitAsync(() => new Submit(command()) { SkipsAdmission = force }, stop);
+    private Task<Committed> SubmitAsync(Func<LogCommand> command, bool force, bool downtime, CancellationToken stop) =>
+        CommitAsync(() => new Submit(command()) { SkipsAdmission = force, AllowsDowntime = downtime }, stop);
 
     private Task<Committed> CommitAsync(Func<Submit> submit, CancellationToken stop) =>
         node.AskAsync(() => Encodable(submit()), (CommandAccepted accepted) => new Committed(accepted.Index), stop);

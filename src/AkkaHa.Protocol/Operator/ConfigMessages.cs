@@ -78,6 +78,9 @@ internal sealed record ConfigReport(
 internal sealed record ChangeNode(NodeName Node, bool Removes)
     : IOperatorRequest<CommandAccepted>, IOperatorRequest<NodeChangeProgress>, IAttributedRequest
 {
+    /// <inheritdoc cref="Submit.AllowsDowntime" />
+    public bool AllowsDowntime { get; init; }
+
     /// <summary>The requesting operator.</summary>
     public string By { get; init; } = "";
 

@@ -21,6 +21,9 @@ internal sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAcce
     /// <summary>Whether the command is accepted even if admission control would refuse it.</summary>
     internal bool SkipsAdmission { get; init; }
 
+    /// <summary>Whether the command may restart guests that must move and cannot migrate live.</summary>
+    internal bool AllowsDowntime { get; init; }
+
     Access? IOperatorRequest.Needs => Command switch
     {
         _ when !Submissions.IsOperatorCommand(Command) => null,

@@ -131,9 +131,16 @@ internal static class Codecs
                 By = m.By,
                 TakesOver = m.TakesOver,
                 SkipsAdmission = m.SkipsAdmission,
+                AllowsDowntime = m.AllowsDowntime,
             },
             SubmitPb.Parser,
-            w => new(w.Command.FromWire()) { By = w.By, TakesOver = w.TakesOver, SkipsAdmission = w.SkipsAdmission }),
+            w => new(w.Command.FromWire())
+            {
+                By = w.By,
+                TakesOver = w.TakesOver,
+                SkipsAdmission = w.SkipsAdmission,
+                AllowsDowntime = w.AllowsDowntime,
+            }),
         Codec.Of<CommandAccepted, CommandAcceptedPb>(
             "op.accepted",
             m => new CommandAcceptedPb { Index = m.Index, Summary = m.Summary },

@@ -88,7 +88,10 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
         if (world.Elapsed >= addAt)
             AddAgain(via, node, mayEnd: world.Elapsed >= addAt + TimeSpan.FromSeconds(30));
         else
-            Ask<NodeChangeProgress>(via, new ChangeNode(node, Removes: true), progress => OnProgress(via, node, progress));
+            Ask<NodeChangeProgress>(
+                via,
+                new ChangeNode(node, Removes: true) { AllowsDowntime = true },
+                progress => OnProgress(via, node, progress));
         if (_leaving is not null)
             Repeat(node, addAt);
     });

@@ -94,7 +94,7 @@ internal sealed class OperatorClient(SimulatedWorld world)
     /// was acknowledged, or else the reason for the refusal.
     /// </summary>
     public void Submit(NodeName node, LogCommand command, Action<string?>? onAnswer = null) =>
-        world.Machine(node).Daemon?.Ask(new Submit(command), reply =>
+        world.Machine(node).Daemon?.Ask(new Submit(command) { AllowsDowntime = true }, reply =>
         {
             switch (reply)
             {

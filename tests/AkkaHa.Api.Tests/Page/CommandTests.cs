@@ -58,6 +58,22 @@ public sealed class CommandTests(Chromium chromium) : IClassFixture<Chromium>
     }
 
     [BrowserFact]
+    public async Task A_drain_that_would_restart_a_guest_is_repeated_only_after_a_confirmation()
+    {
+        await using var api = await Serve(message => message is Submit { AllowsDowntime: false }
+            ? new CommandRefused("vm:100 cannot migrate live; give --allow-downtime to restart it on another node.")
+            : null);
+        await using var browser = await chromium.SignIn(api.Address, "operator");
+
+        await browser.Click("a[href='#/nodes']", "#maintenance-pve1", "dialog .danger");
+        await browser.IsTold("cannot migrate live");
+        await browser.Click("#notice .offer", "dialog .danger");
+
+        await browser.IsTold("Maintenance of pve1 started.");
+        Assert.Equal([false, true], api.Submitted().Select(submit => submit.AllowsDowntime));
+    }
+
+    [BrowserFact]
     public async Task A_double_click_or_a_second_press_sends_a_command_once()
     {
         var reply = new TaskCompletionSource<object>();

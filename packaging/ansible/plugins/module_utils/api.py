@@ -54,6 +54,10 @@ class Cluster:
         connection = HTTPSConnection(node.hostname, node.port, timeout=REQUEST_TIMEOUT, context=context)
         return connection, {"Authorization": f"Bearer {token}"}
 
+    def with_downtime(self, body):
+        """Adds the task's permission to restart guests. A node of an earlier version refuses the unknown key."""
+        return {**body, "allowDowntime": True} if self.params["allow_downtime"] else body
+
     def request(self, method, *path, body=None, **query):
         url = "/v1/" + "/".join(quote(part, safe=":") for part in path) + "?" + urlencode(query)
         place = self.params["url"] or self.params["socket"]

@@ -12,6 +12,7 @@ options:
   avoid: {description: Whether its guests prefer all other nodes instead., type: bool, default: false}
   restricted: {description: Whether its guests run only where they prefer to., type: bool, default: false}
   failback: {description: Whether its guests return to a preferred node., type: bool, default: false}
+  allow_downtime: {description: Restart guests that must move and cannot migrate live., type: bool, default: false}
 """
 
 EXAMPLES = """
@@ -39,7 +40,7 @@ def task(cluster):
     # The API omits the default.
     if params["avoid"]:
         after["avoid"] = True
-    cluster.converge(before, after, lambda: cluster.request("PUT", "groups", name, body=after))
+    cluster.converge(before, after, lambda: cluster.request("PUT", "groups", name, body=cluster.with_downtime(after)))
 
 
 def main():
@@ -50,6 +51,7 @@ def main():
         "avoid": {"type": "bool", "default": False},
         "restricted": {"type": "bool", "default": False},
         "failback": {"type": "bool", "default": False},
+        "allow_downtime": {"type": "bool", "default": False},
     }, required_if=[("state", "present", ["nodes"])])
 
 

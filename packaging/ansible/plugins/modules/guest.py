@@ -19,6 +19,7 @@ options:
   node: {description: The home of a guest that is added. It does not move a managed one., type: str}
   replicated: {description: Accept that a failover to a ZFS replica loses data., type: bool, default: false}
   force: {description: Override admission control., type: bool, default: false}
+  allow_downtime: {description: Restart guests that must move and cannot migrate live., type: bool, default: false}
   wait: {description: Wait until the guest has started or stopped., type: bool, default: true}
   timeout: {description: The longest wait in seconds., type: int, default: 3600}
 """
@@ -112,7 +113,8 @@ def update(cluster, guest_id, settings):
 
     def change():
         if patch:
-            cluster.request("PATCH", "resources", guest_id, body=patch, digest=resource["digest"], force=force)
+            body = cluster.with_downtime(patch)
+            cluster.request("PATCH", "resources", guest_id, body=body, digest=resource["digest"], force=force)
             cluster.result["changed"] = True
         if state not in ("present", before["state"]):
             cluster.request("PUT", "resources", guest_id, "state", body={"requested": state, "force": force})
@@ -157,6 +159,7 @@ def main():
         "node": {},
         "replicated": {"type": "bool", "default": False},
         "force": {"type": "bool", "default": False},
+        "allow_downtime": {"type": "bool", "default": False},
         **WAIT_OPTIONS,
     })
 

@@ -8,6 +8,7 @@ description: A node in maintenance gets no guests, and its own migrate away.
 options:
   node: {description: The node., type: str, required: true}
   enabled: {description: Whether it is in maintenance., type: bool, default: true}
+  allow_downtime: {description: Restart guests that must move and cannot migrate live., type: bool, default: false}
   wait: {description: "Wait until it is empty, or online again.", type: bool, default: true}
   timeout: {description: The longest wait in seconds., type: int, default: 3600}
 """
@@ -42,13 +43,18 @@ def task(cluster):
     if not after["enabled"]:
         cluster.wait(lambda status: find_node(status, name)["condition"] in ("unknown", "lost", "offline") and f"{name} is not online")
     before = {"enabled": find_node(cluster.status(), name)["condition"] == "maintenance"}
-    cluster.converge(before, after, lambda: cluster.request("PUT", "nodes", name, "maintenance", body=after))
+    cluster.converge(before, after, lambda: cluster.request("PUT", "nodes", name, "maintenance", body=cluster.with_downtime(after)))
     if after["enabled"]:
         cluster.wait(lambda status: guests_left(cluster, status, name))
 
 
 def main():
-    run(task, {"node": {"required": True}, "enabled": {"type": "bool", "default": True}, **WAIT_OPTIONS})
+    run(task, {
+        "node": {"required": True},
+        "enabled": {"type": "bool", "default": True},
+        "allow_downtime": {"type": "bool", "default": False},
+        **WAIT_OPTIONS,
+    })
 
 
 if __name__ == "__main__":

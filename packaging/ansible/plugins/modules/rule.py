@@ -11,6 +11,7 @@ options:
   kind: {description: How the guests are placed., type: str, choices: [together, apart]}
   guests: {description: The names or ids of at least two managed guests., type: list, elements: str}
   strict: {description: Whether the rule holds even if a guest then cannot run., type: bool, default: true}
+  allow_downtime: {description: Restart guests that must move and cannot migrate live., type: bool, default: false}
 """
 
 EXAMPLES = """
@@ -30,10 +31,10 @@ def replace(cluster, name, before, after):
         cluster.request("DELETE", "affinity", name)
     try:
         if after:
-            cluster.request("PUT", "affinity", name, body=after)
+            cluster.request("PUT", "affinity", name, body=cluster.with_downtime(after))
     except Failure:
         if before:
-            cluster.request("PUT", "affinity", name, body=before)
+            cluster.request("PUT", "affinity", name, body=cluster.with_downtime(before))
         raise
 
 
@@ -54,6 +55,7 @@ def main():
         "kind": {"choices": ["together", "apart"]},
         "guests": {"type": "list", "elements": "str"},
         "strict": {"type": "bool", "default": True},
+        "allow_downtime": {"type": "bool", "default": False},
     }, required_if=[("state", "present", ["kind", "guests"])])
 
 

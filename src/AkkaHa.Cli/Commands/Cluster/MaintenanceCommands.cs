@@ -28,7 +28,8 @@ internal static class MaintenanceCommands
             Description = "End maintenance. Guests move back unless their failback is off.",
         };
         const string Description = "Drain a node for maintenance, or return it to service.";
-        return DrainCommand("maintenance", Description, target, [enable, disable], parsed =>
+        Option[] options = [enable, disable, OperatorCommand.DowntimeOption()];
+        return DrainCommand("maintenance", Description, target, options, parsed =>
         {
             if (parsed.GetValue(enable) == parsed.GetValue(disable))
                 throw new FormatException("Specify either --enable or --disable.");
@@ -179,7 +180,8 @@ internal static class MaintenanceCommands
             var (command, drained) = build(parsed);
             return async (client, endpoint, stop) =>
             {
-                await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, command, downtime: parsed.AllowsDowntime())
+                    .ConfigureAwait(false);
                 var waitSeconds = parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? DefaultWaitSeconds : null);
                 if (drained is { } host)
                 {

@@ -33,11 +33,12 @@ internal static class MembershipCommands
         };
         const string Description = "Move a node's guests away, remove it with its vote and its configuration, and "
             + "revoke its certificate.";
-        return OperatorCommand.Create("remove", Description, [name], [wait], parsed =>
+        return OperatorCommand.Create("remove", Description, [name], [wait, OperatorCommand.DowntimeOption()], parsed =>
         {
             var node = Input.Node(parsed.GetValue(name)!);
             var timeout = TimeSpan.FromSeconds(Input.AtLeast(1, parsed.GetValue(wait), wait.Name));
-            return (client, endpoint, stop) => Remove(client, endpoint, node, timeout, stop);
+            var removal = new ChangeNode(node, Removes: true) { AllowsDowntime = parsed.AllowsDowntime() };
+            return (client, endpoint, stop) => Remove(client, endpoint, removal, timeout, stop);
         });
     }
 
@@ -51,12 +52,12 @@ internal static class MembershipCommands
     }
 
     private static async Task<int> Remove(
-        OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan timeout, CancellationToken stop)
+        OperatorClient client, NodeEndpoint endpoint, ChangeNode removal, TimeSpan timeout, CancellationToken stop)
     {
+        var node = removal.Node;
         var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
         if (quorum.AnsweredBy == node)
             throw new FormatException($"{node} cannot remove itself. Run this on a node that stays.");
-        var removal = new ChangeNode(node, Removes: true);
         await client.Ask<NodeChangeProgress>(endpoint, removal).ConfigureAwait(false);
         if (SpareVoteWarning(quorum, node) is { } warning)
             Console.Error.WriteLine(warning);

@@ -50,7 +50,7 @@ internal static class DrillCommand
         {
             Description = "For power-off: have the watchdog reset a node that has a fence device, and measure that.",
         };
-        Option[] options = [rto, guests, force, canary, watchdog, _json];
+        Option[] options = [rto, guests, OperatorCommand.DowntimeOption(), force, canary, watchdog, _json];
         const string Description = "Run a drill and show its progress. The drill continues if this command exits.";
         return OperatorCommand.Create("run", Description, [kind, name], options, parsed =>
         {
@@ -76,6 +76,7 @@ internal static class DrillCommand
                 {
                     Rto = limit,
                     RisksAll = parsed.GetValue(guests) == "all",
+                    AllowsDowntime = parsed.AllowsDowntime(),
                     IsForced = parsed.GetValue(force),
                     UsesWatchdog = parsed.GetValue(watchdog),
                 };

@@ -36,6 +36,7 @@ internal sealed class ScheduleCommand
     };
 
     private readonly Option<string> _guests = DrillCommand.Guests();
+    private readonly Option<bool> _downtime = OperatorCommand.DowntimeOption();
     private readonly Option<bool> _json = JsonOption.Create();
     private readonly RehearsalOptions _rehearsal = new();
 
@@ -43,7 +44,7 @@ internal sealed class ScheduleCommand
         "schedule",
         "Schedule a recurring drill or rehearsal, or list the schedules.",
         [_kind, _name, _cron],
-        [_window, _rto, _guests, .. _rehearsal.All, _json],
+        [_window, _rto, _guests, _downtime, .. _rehearsal.All, _json],
         parsed =>
         {
             var change = parsed.GetValue(_kind) is { } kind ? Change(parsed, kind) : null;
@@ -103,7 +104,7 @@ internal sealed class ScheduleCommand
                 $"Specify a {subject} and a time: akkaha drill schedule {kind} {example} '0 3 1 * *'");
         }
 
-        if ((kind == Rehearse ? [_guests] : _rehearsal.All).FirstOrDefault(IsGiven) is { } unused)
+        if ((kind == Rehearse ? [_guests, _downtime] : _rehearsal.All).FirstOrDefault(IsGiven) is { } unused)
             throw new FormatException($"{unused.Name} does not apply to {kind}. Leave it out.");
         var window = Input.Duration(parsed.GetValue(_window)!, _window.Name);
         if (kind == Rehearse)
@@ -122,6 +123,7 @@ internal sealed class ScheduleCommand
                 Window = window,
                 Rto = Input.Duration(parsed.GetValue(_rto)!, _rto.Name),
                 RisksAll = parsed.GetValue(_guests) == "all",
+                AllowsDowntime = parsed.GetValue(_downtime),
             });
     }
 }

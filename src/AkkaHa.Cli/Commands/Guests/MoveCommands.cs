@@ -34,7 +34,9 @@ internal static class MoveCommands
             Description = "Ignore admission control, the node's capacity limit, its quarantine and an incompatible CPU. "
                 + "Rules, storage checks and the check for other instances still apply.",
         };
-        return OperatorCommand.Create(name, description, [id, target], [wait, force], parsed =>
+        var downtime = OperatorCommand.DowntimeOption();
+        downtime.Description = "Restart guests that must run together with it and cannot migrate live.";
+        return OperatorCommand.Create(name, description, [id, target], [wait, force, downtime], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             var move = new MoveResource(resource, Input.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
@@ -44,7 +46,8 @@ internal static class MoveCommands
             };
             return async (client, endpoint, stop) =>
             {
-                await OperatorCommand.Commit(client, endpoint, move, parsed.GetValue(force)).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, move, parsed.GetValue(force), parsed.GetValue(downtime))
+                    .ConfigureAwait(false);
                 return parsed.GetValue(wait) ? await Wait(client, endpoint, move, stop).ConfigureAwait(false) : ExitCodes.Ok;
             };
         });

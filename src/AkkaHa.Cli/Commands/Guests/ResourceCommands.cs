@@ -52,7 +52,8 @@ internal static class ResourceCommands
         var force = OperatorCommand.ForceOption();
         var wait = new WaitOption();
         const string Description = "Change a guest's configuration or its requested state.";
-        var command = OperatorCommand.Create("set", Description, [id], [state, time, within, digest, force], parsed =>
+        Option[] own = [state, time, within, digest, force, OperatorCommand.DowntimeOption()];
+        var command = OperatorCommand.Create("set", Description, [id], own, parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             RequestedState? requested = parsed.GetValue(state) is { } word ? Input.Requested(word) : null;
@@ -96,7 +97,8 @@ internal static class ResourceCommands
                     };
                 }
 
-                await OperatorCommand.Commit(client, endpoint, logCommand, parsed.GetValue(force))
+                await OperatorCommand
+                    .Commit(client, endpoint, logCommand, parsed.GetValue(force), parsed.AllowsDowntime())
                     .ConfigureAwait(false);
                 if (options.ChangesDisks(parsed))
                     await MissingDisks.Warn(client, endpoint, resource).ConfigureAwait(false);

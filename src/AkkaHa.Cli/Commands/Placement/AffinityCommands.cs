@@ -30,7 +30,8 @@ internal static class AffinityCommands
         };
         var zones = new Option<bool>("--zones") { Description = "For apart: keep the guests in different zones." };
         const string Description = "Add an affinity rule. Guests that violate it are moved.";
-        return OperatorCommand.Submitting("add", Description, [name, kind, resources], [soft, zones], parsed =>
+        Option[] options = [soft, zones, OperatorCommand.DowntimeOption()];
+        return OperatorCommand.Submitting("add", Description, [name, kind, resources], options, parsed =>
             new PutAffinity(new AffinityRule(
                 new RuleName(parsed.GetValue(name)!), Kind(parsed.GetValue(kind)!), !parsed.GetValue(soft),
                 [.. parsed.GetValue(resources)!.SelectMany(r => r.Split(',', StringSplitOptions.RemoveEmptyEntries))

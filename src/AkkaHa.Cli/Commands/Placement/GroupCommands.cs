@@ -30,7 +30,7 @@ internal static class GroupCommands
         {
             var group = Group(parsed, name, nodes, avoid, restricted, failback);
             var command = new PutGroup(group) { MustBeNew = true, AllowOffline = parsed.GetValue(force) };
-            return (client, endpoint, _) => Put(client, endpoint, command);
+            return (client, endpoint, _) => Put(client, endpoint, command, downtime: false);
         });
     }
 
@@ -38,9 +38,9 @@ internal static class GroupCommands
     public static string Order(ResourceGroup group) => string.Join(", then ", group.Nodes
         .GroupBy(node => node.Value, node => node.Key).OrderBy(level => level.Key).Select(level => string.Join(" or ", level)));
 
-    private static async Task<int> Put(OperatorClient client, NodeEndpoint endpoint, PutGroup command)
+    private static async Task<int> Put(OperatorClient client, NodeEndpoint endpoint, PutGroup command, bool downtime)
     {
-        await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
+        await OperatorCommand.Commit(client, endpoint, command, downtime: downtime).ConfigureAwait(false);
         if (command.Group.Nodes.Values.Distinct().Count() > 1)
             Console.WriteLine($"{command.Group.Name} prefers {Order(command.Group)}.");
         return ExitCodes.Ok;
@@ -50,7 +50,8 @@ internal static class GroupCommands
     {
         var (name, nodes, avoid, restricted, failback, force) = Parts();
         const string Description = "Change a group. Omitted settings are kept.";
-        return OperatorCommand.Create("set", Description, [name, nodes], [avoid, restricted, failback, force], parsed =>
+        Option[] options = [avoid, restricted, failback, force, OperatorCommand.DowntimeOption()];
+        return OperatorCommand.Create("set", Description, [name, nodes], options, parsed =>
         {
             var given = Group(parsed, name, nodes, avoid, restricted, failback);
             return async (client, endpoint, _) =>
@@ -66,7 +67,7 @@ internal static class GroupCommands
                     Failback = parsed.GetValue(failback) is null ? known.Failback : given.Failback,
                 };
                 var command = new PutGroup(group) { AllowOffline = parsed.GetValue(force) };
-                return await Put(client, endpoint, command).ConfigureAwait(false);
+                return await Put(client, endpoint, command, parsed.AllowsDowntime()).ConfigureAwait(false);
             };
         });
     }

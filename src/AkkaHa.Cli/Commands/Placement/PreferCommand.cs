@@ -25,9 +25,10 @@ internal static class PreferCommand
             Description = "The preferred node, or none to remove the preference.",
         };
         var force = OperatorCommand.ForceOption();
+        var downtime = OperatorCommand.DowntimeOption();
         const string Description =
             "Set a guest's preferred node. The guest moves there now, and returns after a failure.";
-        return OperatorCommand.Create("prefer", Description, [id, target], [force], parsed =>
+        return OperatorCommand.Create("prefer", Description, [id, target], [force, downtime], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Input.Node(word!);
@@ -59,7 +60,8 @@ internal static class PreferCommand
                     Failback = node is null ? null : true,
                 };
                 var set = new SetResource(definition) { Digest = known.ChangedIndex };
-                await OperatorCommand.Commit(client, endpoint, set, parsed.GetValue(force)).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, set, parsed.GetValue(force), parsed.GetValue(downtime))
+                    .ConfigureAwait(false);
                 await ReportPlacement(client, endpoint, resource).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };

@@ -5,6 +5,7 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
@@ -59,7 +60,8 @@ internal static class Submissions
             SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
                 ?? ClusterStateMachine.Refusal(projected, c),
             RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
-            MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
+            MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement)
+                ?? Failback.Refusal(projected, c, seen, settings.Placement),
             RestartResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
             BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
             BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
@@ -86,17 +88,22 @@ internal static class Submissions
         + (isCommand ? " The command may already be committed; check 'akkaha status' once quorum is restored." : "");
 
     /// <summary>
-    /// Expands a move to the guests that strict rules tie to it, as one batch. The given command comes last.
+    /// Expands a move to the guests that strict rules tie to it, as one batch. The given command comes last. A
+    /// relocation restarts only those of them that cannot migrate live.
     /// </summary>
-    public static ImmutableArray<LogCommand> WithUnit(ClusterState projected, LogCommand command)
+    public static ImmutableArray<LogCommand> WithUnit(ClusterState projected, LogCommand command, Observations seen)
     {
         if (command is not MoveResource move)
             return [command];
+        var target = seen.Reports.GetValueOrDefault(move.Target);
         var others = projected.Affinity.UnitOf(move.Id)
             .Where(id => id != move.Id)
             .Select(
                 id => move with { Id = id, Why = $"it is kept together with {move.Id}, which an operator is moving" })
-            .Where(other => MoveRefusals.Of(projected, other) is null);
+            .Where(other => MoveRefusals.Of(projected, other) is null)
+            .Select(other => DriverFit.LiveRefusal(projected.Resources[other.Id], target) is null
+                ? other with { Kind = MoveKind.Migrate }
+                : other);
         return [.. others, command];
     }
 
@@ -185,7 +192,7 @@ internal static class Submissions
             .. withdrawals,
             .. DiskRefusals.Borrowings(projected, command, seen.Disks),
             .. UnseenOverlays.NotesFor(projected, command, seen.Clock),
-            .. WithUnit(projected, command),
+            .. WithUnit(projected, command, seen),
         ];
         return (commands, null);
     }

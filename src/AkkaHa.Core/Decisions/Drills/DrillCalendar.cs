@@ -36,6 +36,7 @@ internal static class DrillCalendar
             {
                 Rto = schedule.Rto,
                 RisksAll = schedule.RisksAll,
+                AllowsDowntime = schedule.AllowsDowntime,
                 By = "schedule",
                 At = seen.Clock,
                 IsScheduled = true,

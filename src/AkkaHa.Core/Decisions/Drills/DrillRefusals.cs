@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Protection;
@@ -40,6 +41,14 @@ internal static class DrillRefusals
                 ? []
                 : Losses(state, command, hosts, seen, settings))
             .ToImmutableList();
+        if (!command.AllowsDowntime
+            && DrainRestarts.Refusal(DrillRestarts.Predicted(state, command, seen, settings.Placement)) is { } restarts)
+        {
+            if (warnings.IsEmpty)
+                return $"{command.Node}: the drill was not started. {restarts}.";
+            warnings = warnings.Add($"{restarts}.");
+        }
+
         return warnings.IsEmpty
             ? null
             : $"{command.Node}: the drill was not started. {string.Join(" ", warnings)} "
@@ -59,7 +68,7 @@ internal static class DrillRefusals
         if (drill.IsForced || !drill.TakesNodeDown)
             return null;
         string? On(NodeRecord node) => UnprotectedGuests(state, node, seen).FirstOrDefault()?.TrimEnd('.')
-            ?? (Summarize(GuestsOn(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
+            ?? (GuestList.Of(GuestsOn(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
                 ? $"{left} would go down there"
                 : null);
         return drill.Hosts.Select(host => On(state.Nodes[host])).OfType<string>().FirstOrDefault();
@@ -132,7 +141,8 @@ internal static class DrillRefusals
             yield return $"Voter {voter} is unreachable.";
         foreach (var node in state.Nodes.Values.Where(n => !n.IsOnline && heard.Contains(n.Name)))
             yield return $"{node.Name} is {node.Condition.ToString().ToLowerInvariant()}.";
-        if (Summarize(state.Resources.Values.Where(r => r.IsWanted && r.Actual != ActualState.Started)) is { } waiting)
+        var down = state.Resources.Values.Where(r => r.IsWanted && r.Actual != ActualState.Started);
+        if (GuestList.Of(down) is { } waiting)
             yield return $"Some guests are not running as requested: {waiting}.";
     }
 
@@ -161,10 +171,6 @@ internal static class DrillRefusals
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not trusted.";
         foreach (var loss in Drill.TakesDown(command.Kind) ? UnprotectedGuests(state, node, seen) : [])
             yield return loss;
-        var restarted = GuestsOn(state, node, seen)
-            .Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node));
-        if (!command.RisksAll && Summarize(restarted) is { } still)
-            yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
     // A node that stays up needs no fence, and keeps its vote. A drill leaves a zone's fence devices alone.
@@ -189,13 +195,13 @@ internal static class DrillRefusals
     {
         if (stranded.ToList() is not [var first, ..] verdicts)
             return null;
-        var guests = Summarize(verdicts.Select(verdict => state.Resources[verdict.Id]));
+        var guests = GuestList.Of(verdicts.Select(verdict => state.Resources[verdict.Id]));
         return $"{guests} would stay down ({first.Shortage?.Text ?? first.Problem}; see 'akkaha plan --fail {node}')";
     }
 
     private static IEnumerable<string> UnprotectedGuests(ClusterState state, NodeRecord node, Observations seen)
     {
-        if (Summarize(GuestsOn(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
+        if (GuestList.Of(GuestsOn(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
             yield return $"{ignored} would go down there: HA does not recover ignored guests.";
         if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var unmanaged })
         {
@@ -210,17 +216,5 @@ internal static class DrillRefusals
     private static IEnumerable<ResourceRecord> GuestsOn(ClusterState state, NodeRecord node, Observations seen) =>
         state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false });
 
-    private static bool MovesLive(ResourceRecord resource, NodeRecord node) =>
-        node.MigratesLive && resource.Id.Kind != ResourceKind.Ct && !resource.Definition.Disks.Any(disk => disk.IsTemporary);
-
     private static bool IsOn(ResourceRecord resource, NodeName node) => !resource.MayRun.IsEmpty && resource.Occupies(node);
-
-    private static string? Summarize(IEnumerable<ResourceRecord> resources)
-    {
-        const int Shown = 5;
-        var ids = resources.Select(r => r.Id.ToString()).ToList();
-        return ids.Count == 0 ? null
-            : ids.Count <= Shown ? string.Join(", ", ids)
-            : FormattableString.Invariant($"{string.Join(", ", ids.Take(Shown))} and {ids.Count - Shown} more");
-    }
 }

@@ -35,7 +35,7 @@ internal static class DrillSteps
     {
         if (state.OpenDrill is not { } drill)
             return DrillCalendar.Decide(state, seen, settings);
-        var progress = DrillProgress.NewEvents(state, drill, seen);
+        var progress = DrillRestarts.Observed(state, drill, DrillProgress.NewEvents(state, drill, seen));
         // Healing would power the node on, and it could form the old majority.
         if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing }
             && state.LeftOut.Intersect(drill.Hosts) is [var leftOut, ..])
@@ -128,12 +128,17 @@ internal static class DrillSteps
             case DrillPhase.Struck when drill.Interrupted is null:
                 var silent = CanaryDuties.AwaitedWriters(state, drill, seen)
                     .Select(canary => $"{canary.Id} runs, but has not written to its disk");
-                return step with { Issues = [DrillTexts.NotRecovered(state, drill, RecoveryTimeout(drill)), .. silent] };
+                var late = DrillTexts.NotRecovered(state, drill, RecoveryTimeout(drill));
+                return step with { Issues = [.. step.Issues, late, .. silent] };
             case DrillPhase.Healing:
                 var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill, seen)
                     ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
-                    : step with { Issues = [DrillTexts.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
+                    : step with
+                    {
+                        Issues = step.Issues.Add(
+                            DrillTexts.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)),
+                    };
                 var unreset = drill.PerHost().SelectMany(host => DrillProgress.WatchdogIssues(state, host));
                 healed = healed with { Issues = [.. healed.Issues, .. unreset] };
                 var isNodeAccountedFor =
@@ -155,6 +160,7 @@ internal static class DrillSteps
                             .Select(g => g with { To = g.From })),
                     Issues =
                     [
+                        .. step.Issues,
                         .. isLostAgain ? (string[])[$"{drill.Target} came back, and was lost again"] : [],
                         .. away.Count == 0 ? [] : (string[])[$"{string.Join(", ", away)} did not come back to {drill.Target}"],
                         .. CanaryDuties.Issues(state, drill, seen),
@@ -177,7 +183,9 @@ internal static class DrillSteps
         return progress with
         {
             RecoveredAt = recovered,
-            Issues = drill.Interrupts && took > drill.Rto ? [DrillTexts.Late(drill, took)] : [],
+            Issues = drill.Interrupts && took > drill.Rto
+                ? progress.Issues.Add(DrillTexts.Late(drill, took))
+                : progress.Issues,
         };
     }
 

@@ -49,7 +49,11 @@ internal static class DrillTexts
     };
 
     /// <summary>Describes exactly how the fault was injected.</summary>
-    public static string Method(Drill drill) => drill.Kind switch
+    public static string Method(Drill drill) => string.Join(", ", DrillRestarts.Of(drill)) is { Length: > 0 } restarted
+        ? $"{Fault(drill)}; restarted instead of migrated live: {restarted}"
+        : Fault(drill);
+
+    private static string Fault(Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => $"maintenance of {drill.Target}, begun and ended",
         DrillKind.Migrate => $"{Stake(drill)} moved live away from {drill.Target}, and back",
@@ -72,6 +76,8 @@ internal static class DrillTexts
 
     public static string Expected(Drill drill) => drill.Kind switch
     {
+        DrillKind.Maintenance or DrillKind.Migrate when drill.Issues.IsEmpty && DrillRestarts.Of(drill).Any() =>
+            $"the guests leave {drill.Target} and come back; those that cannot migrate live are restarted each time",
         DrillKind.Maintenance => $"{drill.Target} is emptied while every guest runs on, and they come back",
         DrillKind.Migrate => "they run on elsewhere without a new start, and come back",
         DrillKind.Crm => FormattableString.Invariant(

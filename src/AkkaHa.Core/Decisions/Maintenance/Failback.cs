@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 
@@ -58,6 +59,27 @@ internal static class Failback
                 yield return Move(state, member, target);
             }
         }
+    }
+
+    /// <summary>Why a move is refused, because failback would undo it; null if the guest would stay.</summary>
+    public static string? Refusal(ClusterState state, MoveResource move, Observations seen, PlacementSettings settings)
+    {
+        var guest = state.Resources[move.Id];
+        ImmutableList<ResourceRecord> members = [.. state.Affinity.UnitOf(guest.Id).Union([guest.Id])
+            .Select(id => state.Resources.GetValueOrDefault(id))
+            .OfType<ResourceRecord>().Where(r => r.Owner is not null)];
+        var isForcedLive = move.IsForced && MoveRefusals.KindOf(state, move) == MoveKind.Migrate;
+        if (isForcedLive || members.IsEmpty || !members.TrueForAll(m => m.ReturnTo is null && state.FailsBack(m)))
+            return null;
+        var round = PlacementRound.ForMoves(state, seen, settings);
+        var better =
+            from node in state.Nodes.Keys
+            where IsUsable(state, node) && Sum(state, members, node) < Sum(state, members, move.Target)
+            where !round.IsCutOff(members[0], node) && round.UnitRefusal(MoveChecks.Placeable(members[0]), node) is null
+            orderby Sum(state, members, node)
+            select $"{move.Id}: it was not moved, because failback would move it from {move.Target} to {node} at once. "
+                + $"First run: akkaha set {members[0].Id} --failback off";
+        return better.FirstOrDefault();
     }
 
     // A host that has failed may fail again, and would take the returned guests down a second time.

@@ -3,7 +3,6 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 
@@ -86,12 +85,11 @@ internal static class RollingChecks
                 continue;
             if (round.Best(MoveChecks.Placeable(guest), out _) is not { } target)
                 return $"no other node can take {guest.Id} from {name}; see 'akkaha explain {guest.Id}'";
-            var kind = MoveRefusals.KindOf(state, new MoveResource(guest.Id, target.Name, MoveKind.Migrate, ""));
-            if (kind == MoveKind.Relocate && !request.AllowsDowntime)
-                return $"{guest.Id} cannot migrate live; give --allow-downtime to restart it on another node";
             round.Reserve(guest, target.Name);
         }
 
-        return null;
+        // A node that is in maintenance already gets its guests back at the end of its turn.
+        var restarted = DrainRestarts.Leaving(state, name, seen, limits).Concat(DrainRestarts.Returning(state, name));
+        return request.AllowsDowntime ? null : DrainRestarts.Refusal(restarted);
     }
 }

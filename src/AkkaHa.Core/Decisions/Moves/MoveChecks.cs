@@ -87,7 +87,11 @@ internal static class MoveChecks
         var round = resource.Owner is null
             ? new PlacementRound(state.With(resource), seen, settings)
             : PlacementRound.ForMoves(state.With(resource), seen, settings, areLive: false);
-        return round.UnitRefusal(resource, move.Target);
+        if (round.UnitRefusal(resource, move.Target) is { } refusal)
+            return refusal;
+        return UnitGroups.Forbidding(state, move.Id, move.Target) is { } partner
+            ? $"it must run together with {partner.Id}, which {state.GroupOf(partner.Definition)!.Restriction}"
+            : null;
     }
 
     // Lifts the limits that an operator may override, since no rule or disk depends on them.

@@ -43,6 +43,9 @@ internal sealed partial class PlacementRound
             partial = TakesUnit(resource, slot, view) ? 0 : 1;
         }
 
+        if (view != RuleView.None && UnitGroups.Forbidding(_state, resource.Id, slot.Name) is not null)
+            partial = 1;
+
         return new Rank(
             partial, failed, priority, absent, view.SoftOn(slot.Index), resource.LastNode == slot.Name ? 0 : 1,
             slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome)

@@ -241,7 +241,8 @@ internal sealed partial class PlacementRound
         var (slot, group) = (_byName[node], _state.GroupOf(guest.Definition));
         var current = _byName[guest.Owner!.Value.Node];
         if (Rank.PriorityOf(group, node) > Rank.PriorityOf(group, current.Name) || HasFailedOn(guest, slot)
-            || WouldCutOff(guest, node) || HasFailedRehearsal(guest, slot))
+            || WouldCutOff(guest, node) || HasFailedRehearsal(guest, slot)
+            || UnitGroups.Forbidding(_state, guest.Id, node) is not null)
             return false;
         var view = ViewOf(guest);
         return Check(guest, slot, view, group) is Obstacle.None or Obstacle.Together

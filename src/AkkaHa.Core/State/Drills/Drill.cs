@@ -112,6 +112,9 @@ internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTime
     /// <summary>Whether it was begun although the cluster could not spare the node.</summary>
     public bool IsForced { get; init; }
 
+    /// <inheritdoc cref="BeginDrill.AllowsDowntime" />
+    public bool AllowsDowntime { get; init; }
+
     /// <inheritdoc cref="BeginDrill.CutsPower" />
     internal bool CutsPower { get; init; }
 

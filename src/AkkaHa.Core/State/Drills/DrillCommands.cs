@@ -16,6 +16,9 @@ internal sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
     /// <summary>Whether to run it even if the cluster cannot spare the node.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>Whether it may restart guests that cannot migrate live, in order to move them.</summary>
+    public bool AllowsDowntime { get; init; }
+
     /// <summary>Whether a schedule started it.</summary>
     public bool IsScheduled { get; init; }
 

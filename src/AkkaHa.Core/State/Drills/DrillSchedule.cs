@@ -18,6 +18,9 @@ internal sealed record DrillSchedule(DrillKind Kind, NodeName Node, string Cron)
     /// <summary>Whether all of the node's guests are at risk.</summary>
     public bool RisksAll { get; init; }
 
+    /// <inheritdoc cref="BeginDrill.AllowsDowntime" />
+    public bool AllowsDowntime { get; init; }
+
     /// <summary>When it was scheduled, or last run or skipped. Only later times are due.</summary>
     public DateTimeOffset After { get; init; } = DateTimeOffset.UnixEpoch;
 

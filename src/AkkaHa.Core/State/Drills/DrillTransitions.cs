@@ -38,6 +38,7 @@ internal static class DrillTransitions
             Rto = command.Rto,
             RisksAll = command.RisksAll,
             IsForced = command.IsForced,
+            AllowsDowntime = command.AllowsDowntime,
             CutsPower = command.CutsPower,
             UsesWatchdog = command.UsesWatchdog,
         };

@@ -53,20 +53,17 @@ internal static class MoveRefusals
     public static bool RunsNowhere(ResourceRecord resource) =>
         resource is { Evidence.IsNowhere: true, Actual: ActualState.Stopped };
 
-    /// <summary>
-    /// How the resource would really move. Containers, guests with temporary disks and guests between nodes without
-    /// live migration are relocated.
-    /// </summary>
-    public static MoveKind KindOf(ClusterState state, MoveResource command)
-    {
-        if (command.Kind == MoveKind.Relocate || command.Id.Kind == ResourceKind.Ct)
-            return MoveKind.Relocate;
-        if (state.Resources[command.Id].Definition.Disks.Any(disk => disk.IsTemporary))
-            return MoveKind.Relocate;
-        var migratesLive = state.Resources[command.Id].Owner is { } owner
-            && state.Nodes[owner.Node].MigratesLive && state.Nodes[command.Target].MigratesLive;
-        return migratesLive ? MoveKind.Migrate : MoveKind.Relocate;
-    }
+    /// <summary>How the resource would really move: one that cannot migrate live is relocated.</summary>
+    public static MoveKind KindOf(ClusterState state, MoveResource command) =>
+        command.Kind == MoveKind.Migrate && state.Resources[command.Id] is { Owner: { } owner } guest
+        && MigratesLive(state, guest, owner.Node, command.Target)
+            ? MoveKind.Migrate
+            : MoveKind.Relocate;
+
+    /// <summary>False for containers, guests with temporary disks, and nodes without live migration.</summary>
+    public static bool MigratesLive(ClusterState state, ResourceRecord guest, NodeName source, NodeName target) =>
+        guest.Id.Kind != ResourceKind.Ct && !guest.Definition.Disks.Any(disk => disk.IsTemporary)
+        && state.Nodes[source].MigratesLive && state.Nodes[target].MigratesLive;
 
     private static string? TargetRefusal(ClusterState state, MoveResource command) =>
         !state.Nodes.TryGetValue(command.Target, out var target)

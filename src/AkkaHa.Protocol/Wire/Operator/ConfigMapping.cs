@@ -37,9 +37,9 @@ internal static class ConfigMapping
             w => new(w.Committed > 0 ? w.Committed : null, [.. w.Nodes.Select(Read)], Nodes(w.Absent))),
         Codec.Of<ChangeNode, ChangeNodePb>(
             "op.node",
-            m => new() { Node = m.Node.Value, Removes = m.Removes, By = m.By },
+            m => new() { Node = m.Node.Value, Removes = m.Removes, By = m.By, AllowsDowntime = m.AllowsDowntime },
             ChangeNodePb.Parser,
-            w => new(ModelMapping.Node(w.Node), w.Removes) { By = w.By }),
+            w => new(ModelMapping.Node(w.Node), w.Removes) { By = w.By, AllowsDowntime = w.AllowsDowntime }),
         Codec.Of<NodeChangeProgress, NodeChangeProgressPb>(
             "op.node-progress",
             m => new() { WaitsFor = m.WaitsFor },

@@ -63,6 +63,7 @@ internal static class DrillMapping
                 Node = c.Node.Value,
                 RtoTicks = c.Rto.Ticks,
                 RisksAll = c.RisksAll,
+                AllowsDowntime = c.AllowsDowntime,
                 Forced = c.IsForced,
                 By = c.By,
                 AtTicks = c.At.UtcTicks,
@@ -96,6 +97,7 @@ internal static class DrillMapping
         {
             Rto = TimeSpan.FromTicks(wire.BeginDrill.RtoTicks),
             RisksAll = wire.BeginDrill.RisksAll,
+            AllowsDowntime = wire.BeginDrill.AllowsDowntime,
             IsForced = wire.BeginDrill.Forced,
             By = wire.BeginDrill.By,
             At = TimeMapping.Time(wire.BeginDrill.AtTicks),
@@ -128,6 +130,7 @@ internal static class DrillMapping
             WindowTicks = schedule.Window.Ticks,
             RtoTicks = schedule.Rto.Ticks,
             RisksAll = schedule.RisksAll,
+            AllowsDowntime = schedule.AllowsDowntime,
             AfterTicks = schedule.After.UtcTicks,
         };
         if (schedule.Skipped is { } skipped)
@@ -141,6 +144,7 @@ internal static class DrillMapping
         Window = TimeSpan.FromTicks(wire.WindowTicks),
         Rto = TimeSpan.FromTicks(wire.RtoTicks),
         RisksAll = wire.RisksAll,
+        AllowsDowntime = wire.AllowsDowntime,
         After = TimeMapping.Time(wire.AfterTicks),
         Skipped = wire.HasSkipped ? wire.Skipped : null,
     };
@@ -158,6 +162,7 @@ internal static class DrillMapping
             By = drill.By,
             RtoTicks = drill.Rto.Ticks,
             RisksAll = drill.RisksAll,
+            AllowsDowntime = drill.AllowsDowntime,
             Forced = drill.IsForced,
             CutsPower = drill.CutsPower,
             UsesWatchdog = drill.UsesWatchdog,
@@ -189,6 +194,7 @@ internal static class DrillMapping
         By = wire.By,
         Rto = TimeSpan.FromTicks(wire.RtoTicks),
         RisksAll = wire.RisksAll,
+        AllowsDowntime = wire.AllowsDowntime,
         IsForced = wire.Forced,
         CutsPower = wire.CutsPower,
         UsesWatchdog = wire.UsesWatchdog,

@@ -163,7 +163,7 @@ internal sealed partial class World
         Tell($"an operator gives {command}{(refusal is null ? "" : $", which is refused: {refusal}")}");
         if (refusal is not null)
             return;
-        foreach (var part in Submissions.WithUnit(Projected, command))
+        foreach (var part in Submissions.WithUnit(Projected, command, Looked()))
             Append(part);
     }
 }

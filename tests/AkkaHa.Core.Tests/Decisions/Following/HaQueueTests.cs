@@ -31,6 +31,21 @@ public sealed class HaQueueTests : FollowedCluster
     }
 
     [Fact]
+    public void A_drain_that_Proxmox_orders_restarts_a_guest_that_cannot_migrate_live()
+    {
+        Cluster.Change(state => state.With(state.Nodes[Cluster.Node(1)] with { MigratesLive = false }));
+        Cluster.Starts.Clear();
+
+        foreach (var isOn in new[] { true, false })
+        {
+            Serve(new HaRequest.Maintenance("maintenance", Cluster.Node(1), isOn));
+            Cluster.Run();
+        }
+
+        Assert.Equal([(_vm, Cluster.Node(2)), (_vm, Cluster.Node(1))], Cluster.Starts);
+    }
+
+    [Fact]
     public void A_move_waits_in_the_queue_until_the_previous_one_has_ended()
     {
         Serve(Move(2));

@@ -110,7 +110,7 @@ public class RuleRepairTests
         var move = new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Migrate, "an operator asked");
 
         Assert.Null(Submissions.Refusal(cluster.State, move, cluster.Seen(), cluster.Manager));
-        foreach (var command in Submissions.WithUnit(cluster.State, move))
+        foreach (var command in Submissions.WithUnit(cluster.State, move, cluster.Seen()))
             cluster.Give(command);
         cluster.Run();
 
