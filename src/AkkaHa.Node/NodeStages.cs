@@ -286,9 +286,7 @@ internal sealed class NodeStages(
         var sentry = Own(devices.Sentry(settings, guests.Host));
         var startGuard = settings.StartGuard(time) is { } hook
             ? Own(new GuardService(
-                guests.Boot, settings.ForDrivers.GuardFiles, hook, guests.Host,
-                () => [.. storages.Where(s => s.IsShared && Path.IsPathRooted(s.Path)).Select(s => s.Path)],
-                gateway, time))
+                guests.Boot, settings.ForDrivers.GuardFiles, hook, guests.Host, storages, gateway, time))
             : null;
         var sources = members.Select(driver => driver.Definitions).OfType<IDiskSources>();
         var drivers = Own(new DriverServices(

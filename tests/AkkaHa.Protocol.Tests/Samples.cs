@@ -559,7 +559,10 @@ internal static class Samples
         new KnownGuests(4712, [_definition]),
         new GuardReport(_boot, -7, IsEnforcing: true, [_vm]),
         new GuardReport(_boot, 0, IsEnforcing: false, Copies: null),
-        new GuardReply([new GuardEntry(_vm, _uuid, ["/mnt/vm/a.raw"])], IsSettled: false) { Unlisted = [_uuid] },
+        new GuardReply([new GuardEntry(_vm, _uuid, ["/mnt/vm/a.raw"])], IsSettled: false)
+        {
+            Unlisted = [_uuid], UnlistedIds = [_vm], AsOf = new(new(3, _pve1, 7), 40),
+        },
         new GuardReply(List: null, IsSettled: true),
         new PermitRequest(_boot, _vm, IsMigration: true) { HasStaleMemory = true },
         new PermitRequest(_boot, _vm, IsMigration: false) { UnlistedDisks = ["/a"], Waited = TimeSpan.Zero },

@@ -24,7 +24,7 @@ internal sealed class CommandIntake(
 
     public void OnGuardReport(GuardReport report, IActorRef asker) => asker.Tell(log.Answer(committed =>
     {
-        var (command, reply) = GuardLists.Decide(log.Projected, committed, report);
+        var (command, reply) = GuardLists.Decide(log.Projected, committed, report, log.Epoch);
         if (command is not null)
             log.Offer([command]);
         return reply;

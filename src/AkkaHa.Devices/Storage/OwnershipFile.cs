@@ -65,6 +65,12 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
     internal Task<List<OwnershipRecord>> ReadDiskAsync(VmDisk disk, CancellationToken cancellationToken) =>
         ReadAllAsync(() => [DiskRecordName.Of(storage, disk), .. DiskRecordName.OfData(storage, disk)], cancellationToken);
 
+    /// <summary>The records that name a disk, under any of its names.</summary>
+    /// <exception cref="IOException">The storage or a record cannot be read.</exception>
+    /// <exception cref="TimeoutException">The storage does not answer.</exception>
+    internal Task<List<OwnershipRecord>> FindAsync(VmDisk disk) => RunAsync(
+        () => NamesOf(disk).Select(Read).OfType<OwnershipRecord>().ToList(), _readTimeout, CancellationToken.None);
+
     private async Task<List<OwnershipRecord>> ReadAllAsync(Func<List<string>> names, CancellationToken cancellationToken)
     {
         try

@@ -5,6 +5,7 @@ using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Node.Guard;
@@ -25,7 +26,7 @@ internal sealed class GuardService : IAsyncDisposable
     private readonly NodeGateway _gateway;
     private readonly TimeProvider _time;
     private readonly PermitBroker _permits;
-    private readonly Func<IReadOnlyList<string>> _sharedDirectories;
+    private readonly IEnumerable<StorageDefinition> _storages;
     private readonly DelayedStarter _delayed;
     private readonly Wakeup _due = new();
     private readonly TaskCompletionSource _hasList = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,11 +41,11 @@ internal sealed class GuardService : IAsyncDisposable
     private volatile GuardReport? _settled;
 
     public GuardService(
-        Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, Func<IReadOnlyList<string>> sharedDirectories,
+        Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, IEnumerable<StorageDefinition> storages,
         NodeGateway gateway, TimeProvider time)
     {
         (_boot, _files, _hook, _vmHost, _gateway, _time) = (boot, files, hook, vmHost, gateway, time);
-        _sharedDirectories = sharedDirectories;
+        _storages = storages;
         _delayed = new DelayedStarter(boot.Node.Value, new DelayedStarts(files.RunDirectory), hook, gateway.Record);
         _permits = new PermitBroker(vmHost, AskCrmAsync, IsOnCeph, time);
         _running = RunAsync();
@@ -82,7 +83,8 @@ internal sealed class GuardService : IAsyncDisposable
                         _hook.Upgrade();
                     }
 
-                    _files.WriteSharedDirectories(_sharedDirectories());
+                    var shared = _storages.Where(storage => storage.IsShared).ToImmutableList();
+                    _files.WriteSharedDirectories([.. shared.Select(s => s.Path).Where(Path.IsPathRooted)]);
                     var list = StoredList();
                     // Only a list that the hook covers may be acknowledged.
                     var failure = await _hook.CoverAsync(list ?? [], _stop.Token).ConfigureAwait(false);
@@ -98,7 +100,11 @@ internal sealed class GuardService : IAsyncDisposable
 
                     reply = await ReportAsync(list, scans: reply is { IsSettled: false }).ConfigureAwait(false);
                     if (_lastList is not null)
+                    {
                         _delayed.Poll(_lastList, _stop.Token);
+                        if (_hook.DefinedGuests() is { } defined)
+                            new UnmanagedFile(_files).Write(KnownUnmanaged.Of(_lastList, defined), shared);
+                    }
                 }
             }
             catch (Exception e) when (e is not OutOfMemoryException && !_stop.IsCancellationRequested)

@@ -23,6 +23,12 @@ internal sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettle
 {
     /// <summary>With a list, the guests that it leaves out: ignored and disabled ones, and all if disarmed.</summary>
     public ImmutableSortedSet<Guid> Unlisted { get; init; } = [];
+
+    /// <summary>The ids of those guests.</summary>
+    public ImmutableSortedSet<ResourceId> UnlistedIds { get; init; } = [];
+
+    /// <summary>With a list, the last entry of the log that it reflects.</summary>
+    public Token AsOf { get; init; }
 }
 
 /// <summary>
@@ -34,7 +40,7 @@ internal static class GuardLists
     private static readonly GuardReply _unsettled = new(null, IsSettled: false);
 
     public static (AcknowledgeGuard? Command, GuardReply Reply) Decide(
-        ClusterState projected, ClusterState committed, GuardReport report)
+        ClusterState projected, ClusterState committed, GuardReport report, Epoch epoch)
     {
         var node = report.Boot.Node;
         var acknowledged = GuardedHosts.Acknowledged(projected, node);
@@ -49,7 +55,7 @@ internal static class GuardLists
         if (!stale.IsEmpty)
             return (new AcknowledgeGuard(node, [], stale), _unsettled);
         if (report.Digest != GuardEntry.Digest(list))
-            return (null, new GuardReply([.. list], IsSettled: false) { Unlisted = UnlistedGuests(committed) });
+            return (null, ListReply(committed, [.. list], epoch));
         // A paused start keeps its entry unacknowledged for as long as its backup lasts.
         var isComplete = guests.Zip(list)
             .All(each => acknowledged.Contains(each.Second.Fingerprint) || HasPermit(each.First, report.Boot));
@@ -61,10 +67,17 @@ internal static class GuardLists
         return (added.IsEmpty ? null : new AcknowledgeGuard(node, added, []), _unsettled);
     }
 
-    private static ImmutableSortedSet<Guid> UnlistedGuests(ClusterState state) =>
-        [.. from guest in state.Resources.Values
-            where !guest.Removed && !GuardedHosts.IsListed(state, guest)
-            select guest.Definition.Uuid];
+    private static GuardReply ListReply(ClusterState state, ImmutableList<GuardEntry> list, Epoch epoch)
+    {
+        var unlisted = state.Resources.Values.Where(guest => !guest.Removed && !GuardedHosts.IsListed(state, guest))
+            .ToList();
+        return new(list, IsSettled: false)
+        {
+            Unlisted = [.. unlisted.Select(guest => guest.Definition.Uuid)],
+            UnlistedIds = [.. unlisted.Select(guest => guest.Id)],
+            AsOf = new(epoch, state.AppliedIndex),
+        };
+    }
 
     private static bool HasPermit(ResourceRecord guest, Boot boot) =>
         guest.HasStartPermit && guest.MayRun.Contains(boot);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Inventory;
@@ -27,6 +28,11 @@ internal sealed partial class LibvirtHook(
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    private (DateTime ChangedAt, ImmutableList<Guid> Guests)? _defined;
+
+    /// <summary>Where libvirt keeps its persistent domains.</summary>
+    public string Definitions { get; init; } = "/etc/libvirt/qemu";
 
     public bool IsInstalled => BestEffort.Read(() =>
         File.Exists(path) && !OperatingSystem.IsWindows()
@@ -74,6 +80,23 @@ internal sealed partial class LibvirtHook(
         return answer.IsAnswered
             ? new(answer.Problem ?? "libvirt has not loaded the hook")
             : new($"{answer.Problem}", "systemctl restart libvirtd || systemctl restart virtqemud");
+    }
+
+    // Read from libvirt's files, which costs no process. It replaces them by renaming, which touches the directory.
+    public ImmutableList<Guid> DefinedGuests()
+    {
+        var changedAt = Directory.GetLastWriteTimeUtc(Definitions);
+        if (_defined is { } last && last.ChangedAt == changedAt)
+            return last.Guests;
+        ImmutableList<Guid> guests =
+        [
+            .. from file in Directory.Exists(Definitions) ? Directory.GetFiles(Definitions, "*.xml") : []
+               let found = Uuid().Match(BestEffort.ReadText(file) ?? "")
+               where found.Success
+               select Guid.Parse(found.ValueSpan),
+        ];
+        _defined = (changedAt, guests);
+        return guests;
     }
 
     public async Task<string?> StartDelayedAsync(Guid guest, CancellationToken cancellationToken)
@@ -131,4 +154,7 @@ internal sealed partial class LibvirtHook(
 
     [GeneratedRegex(@"(?<=\| (/usr/bin/env|run) )'.*'(?= guard libvirt-hook )")]
     private static partial Regex Program();
+
+    [GeneratedRegex("(?<=<uuid>)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(?=</uuid>)")]
+    private static partial Regex Uuid();
 }

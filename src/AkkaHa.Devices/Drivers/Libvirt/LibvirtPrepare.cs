@@ -36,23 +36,23 @@ internal sealed class LibvirtPrepare(
         {
             IsRestore = TakeMarker(name + LibvirtHook.RestoringSuffix) is not null,
         };
-        bool MayShareDisks() =>
-            disks.Exists(disk => disk is null || !SharedPaths.IsLocalDisk(disk, files.SharedDirectories));
-        if (ReturningHosts.MustAwaitList(files.IsListCurrent, MayShareDisks) && !IsListed(uuid)
-            && await GuardSocket.AskAsync(files.Socket, GuardSocket.FetchList).ConfigureAwait(false) is { } reason)
-            return Delay(attempt, reason);
+        var shared = disks.Where(disk => disk is null || !SharedPaths.IsLocalDisk(disk, files.SharedDirectories));
+        if (ReturningHosts.MustAwaitList(files.IsListCurrent, shared.Any) && !IsListed(uuid)
+            && await GuardSocket.AskAsync(files.Socket, GuardSocket.FetchList).ConfigureAwait(false) is { } reason
+            && await new UnmanagedStarts(files, time).ObstacleAsync(uuid, shared).ConfigureAwait(false) is { } obstacle)
+            return Delay(attempt, obstacle, reason);
         return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
     }
 
     private bool IsListed(Guid uuid) => !files.IsListDamaged && files.ReadList().Exists(entry => entry.Uuid == uuid);
 
     // Any other start has a caller who sees the refusal, and it may be one that must not be repeated, as a backup's.
-    private string Delay(StartAttempt attempt, string reason)
+    private string Delay(StartAttempt attempt, string obstacle, string reason)
     {
         var isRepeated = !attempt.IsMigration && StartsAtBoot(attempt);
         if (isRepeated)
             new DelayedStarts(files.RunDirectory).Add(attempt.Uuid, attempt.Name);
-        return $"AkkaHa does not run {attempt.Name} yet: its disks may be shared, and it may have been added to the "
+        return $"AkkaHa does not run {attempt.Name} yet: {obstacle}, and it may have been added to the "
             + "cluster while this host was off. "
             + (isRepeated ? "It starts by itself once this host has joined. " : "Try again once this host has joined. ")
             + reason;

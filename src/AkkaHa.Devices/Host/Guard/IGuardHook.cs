@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Linux.Network;
 
@@ -28,6 +29,9 @@ internal interface IGuardHook
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
     Task<HookAnswer> FireAsync(CancellationToken cancellationToken);
+
+    /// <summary>The guests that are defined on this host; null if the hook delays none after a boot.</summary>
+    ImmutableList<Guid>? DefinedGuests() => null;
 
     /// <summary>Repeats one of the <see cref="DelayedStarts"/>. Returns why it failed, or null.</summary>
     /// <exception cref="IOException">The platform does not answer.</exception>

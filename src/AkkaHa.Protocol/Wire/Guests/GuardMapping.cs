@@ -32,11 +32,15 @@ internal static class GuardMapping
                 List = { m.List?.Select(WriteEntry) ?? [] },
                 Settled = m.IsSettled,
                 Unlisted = { m.Unlisted.Select(uuid => uuid.ToWire()) },
+                UnlistedIds = { m.UnlistedIds.Select(id => id.ToString()) },
+                AsOf = m.AsOf.ToWire(),
             },
             GuardReplyPb.Parser,
             w => new GuardReply(w.Replaces ? [.. w.List.Select(ReadEntry)] : null, w.Settled)
             {
                 Unlisted = [.. w.Unlisted.Select(ModelMapping.Uuid)],
+                UnlistedIds = [.. w.UnlistedIds.Select(ResourceId.Parse)],
+                AsOf = w.AsOf.FromWire(),
             }),
         Codec.Of<PermitRequest, PermitRequestPb>("guard.permit?", WriteRequest, PermitRequestPb.Parser, ReadRequest),
     ];

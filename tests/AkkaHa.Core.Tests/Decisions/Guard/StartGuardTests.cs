@@ -77,12 +77,12 @@ public sealed class StartGuardTests
         var committed = _cluster.State;
         var report = new GuardReport(BootOf(2), GuardEntry.Digest(_lists[2]), IsEnforcing: true, []);
 
-        var (withdrawal, reply) = GuardLists.Decide(committed, committed, report);
+        var (withdrawal, reply) = GuardLists.Decide(committed, committed, report, _cluster.Epoch);
         _cluster.Give(withdrawal!);
 
         Assert.Null(reply.List);
-        Assert.Null(GuardLists.Decide(_cluster.State, committed, report).Reply.List);
-        Assert.Empty(GuardLists.Decide(_cluster.State, _cluster.State, report).Reply.List!);
+        Assert.Null(GuardLists.Decide(_cluster.State, committed, report, _cluster.Epoch).Reply.List);
+        Assert.Empty(GuardLists.Decide(_cluster.State, _cluster.State, report, _cluster.Epoch).Reply.List!);
         _cluster.Submit(new SetRequested(_vm, RequestedState.Started));
         Assert.False(IsGuarded(2));
     }
@@ -152,7 +152,7 @@ public sealed class StartGuardTests
         var state = _cluster.Run().State;
         var report = new GuardReport(BootOf(1), GuardEntry.Digest(_lists[1]), IsEnforcing: true, [_vm]);
 
-        Assert.True(GuardLists.Decide(state, state, report).Reply.IsSettled);
+        Assert.True(GuardLists.Decide(state, state, report, _cluster.Epoch).Reply.IsSettled);
         Assert.Empty(GuardedHosts.Acknowledged(state, Cluster.Node(1)));
 
         _cluster.HasNone(1, node: 1);
@@ -279,7 +279,7 @@ public sealed class StartGuardTests
         for (var round = 0; round < 3; round++)
         {
             var report = new GuardReport(BootOf(node), GuardEntry.Digest(_lists[node]), isEnforcing, copies ?? []);
-            var (command, reply) = GuardLists.Decide(_cluster.State, _cluster.State, report);
+            var (command, reply) = GuardLists.Decide(_cluster.State, _cluster.State, report, _cluster.Epoch);
             if (command is not null)
                 _cluster.Give(command);
             _lists[node] = reply.List ?? _lists[node];

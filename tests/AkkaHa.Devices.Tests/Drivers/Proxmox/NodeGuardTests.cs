@@ -134,6 +134,18 @@ public sealed class NodeGuardTests : StandInCluster
     }
 
     [Fact]
+    public async Task An_unmanaged_guest_starts_after_a_boot_without_the_list()
+    {
+        await using var node = Node("a");
+        var files = new GuardFiles(_folder.Path, _folder["run"]);
+        files.WriteList(_list);
+        Directory.Delete(files.RunDirectory, recursive: true);
+
+        Assert.False(files.IsListCurrent);
+        Assert.Null(await ProxmoxHook.CheckAsync(node.Host, files, "999", Environment.ProcessId, _ => null));
+    }
+
+    [Fact]
     public async Task A_removed_guest_starts_unchecked_and_the_setting_off_leaves_no_file()
     {
         await using var node = Node("a");
