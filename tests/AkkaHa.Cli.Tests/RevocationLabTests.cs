@@ -41,7 +41,9 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
         await lab.Run("pve3", "api", "token", "revoke", "ci");
         await AssertWithinPromise("the token", TlsLab.Nodes, node => IsTokenRefused(lab, node, token));
         string[] staying = ["pve1", "pve2"];
-        Assert.Contains("The certificate of pve3 is revoked", await lab.Run("pve1", "node", "remove", "pve3"),
+        Assert.Contains(
+            "The certificate of pve3 is revoked",
+            await lab.Run("pve1", "node", "remove", "pve3", "--allow-downtime"),
             StringComparison.Ordinal);
         await AssertWithinPromise("the node", staying, node => IsRefused(lab, node, sold));
         Assert.Contains("would lose quorum", (await lab.Try("pve1", "certificate", "revoke", "pve2", "--force")).Error,

@@ -17,7 +17,9 @@ public sealed class PreferTests : IDisposable
             "pve1", status => (string?)status["resources"]![0]!["actual"] == "started" && (wanted is null || (string?)status["resources"]![0]!["node"] == wanted), $"vm:100 to run on {wanted}"))["resources"]![0]!["node"]!;
         var target = await Home() == "pve3" ? "pve2" : "pve3";
 
-        var preferred = await Give("prefer", "vm:100", target);
+        // An embedded guest moves by a restart.
+        Assert.Contains("give --allow-downtime", (await Give("prefer", "vm:100", target)).Error, StringComparison.Ordinal);
+        var preferred = await Give("prefer", "vm:100", target, "--allow-downtime");
 
         Assert.True(preferred.ExitCode == 0, preferred.Error);
         Assert.Contains($"vm:100 moves to {target} now", preferred.Error, StringComparison.Ordinal);
@@ -30,12 +32,13 @@ public sealed class PreferTests : IDisposable
         Assert.Equal(0, (await Give("group", "add", "first", "pve1=1")).ExitCode);
         Assert.Contains($"vm:100 stays on {target}", (await Give("set", "vm:100", "--group", "first")).Error, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await Give("group", "set", "first", "--restricted", "on")).ExitCode);
+        Assert.Equal(0, (await Give("group", "set", "first", "--restricted", "on", "--allow-downtime")).ExitCode);
+        await Home("pve1");
         var refused = await Give("prefer", "vm:100", target);
         Assert.Equal(2, refused.ExitCode);
         Assert.Contains($"akkaha group set first pve1=2 {target}=1 --failback on", refused.Error, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await Give("group", "set", "first", "pve1", target, "--avoid", "on")).ExitCode);
+        Assert.Equal(0, (await Give("group", "set", "first", "pve1", target, "--avoid", "on", "--allow-downtime")).ExitCode);
         await Home(target == "pve3" ? "pve2" : "pve3");
         Assert.Contains("\"avoid\": true", (await Give("group", "list", "--json")).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await Give("set", "vm:100", "--rebalance", "off")).ExitCode);
