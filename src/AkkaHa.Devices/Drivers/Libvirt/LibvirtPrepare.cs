@@ -54,7 +54,9 @@ internal sealed class LibvirtPrepare(
             new DelayedStarts(files.RunDirectory).Add(attempt.Uuid, attempt.Name);
         return $"AkkaHa does not run {attempt.Name} yet: {obstacle}, and it may have been added to the "
             + "cluster while this host was off. "
-            + (isRepeated ? "It starts by itself once this host has joined. " : "Try again once this host has joined. ")
+            + (isRepeated
+                ? "If it was not, it starts by itself once this host has joined. "
+                : "Try again once this host has joined. ")
             + reason;
     }
 
