@@ -77,14 +77,17 @@ public sealed class HeartbeatFileTests : IDisposable
         var bytes = File.ReadAllBytes(path);
         Assert.True(saved.Permit!.SaysTheSameAs(file.Load()!.State.Permit!));
 
-        // Version 0.4.0 wrote no checksum, and no terms of a hold, which take this many bytes at the end.
+        // Version 0.4.0 wrote no checksum. Each later version has appended fields.
         File.Delete(path);
-        var earlierLength = bytes.Length - 29;
+        const int OverrunBytes = 33, HoldBytes = 29;
+        int[] earlierLengths = [bytes.Length - OverrunBytes, bytes.Length - OverrunBytes - HoldBytes];
         var random = new Random(1);
         for (var at = 0; at < bytes.Length; at++)
         {
             File.WriteAllBytes(path, bytes[..at]);
-            Assert.Equal(at == earlierLength ? false : null, file.Load()?.State.MayHold);
+            Assert.Equal(earlierLengths.Contains(at), file.Load() is not null);
+            if (at == earlierLengths[^1])
+                Assert.False(file.Load()!.State.MayHold);
             File.WriteAllBytes(path, [.. bytes[..at], (byte)random.Next(256), .. bytes[(at + 1)..]]);
             Assert.Null(Record.Exception(file.Load));
         }
