@@ -81,7 +81,7 @@ function drillFields(id) {
   const kind = select('kind', Object.entries(kinds).map(([key, text]) => [key, `${key}: ${text}`]));
   const guests = select('guests', [['false', 'canaries only'], ['true', 'all its guests']]);
   const node = h('select', { id: `${id}-node`, required: true });
-  const rto = h('input', { id: `${id}-rto`, type: 'number', min: '1', step: 'any', value: '60', required: true });
+  const rto = h('input', { id: `${id}-rto`, type: 'number', min: '1', step: 'any', value: '90', required: true });
   const downtime = h('input', { id: `${id}-downtime`, type: 'checkbox' });
   [kind.id, guests.id] = [`${id}-kind`, `${id}-guests`];
   return {

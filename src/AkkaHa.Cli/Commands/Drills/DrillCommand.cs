@@ -38,7 +38,7 @@ internal static class DrillCommand
         var rto = new Option<string>("--rto")
         {
             Description = "The maximum allowed recovery time.",
-            DefaultValueFactory = _ => "60s",
+            DefaultValueFactory = _ => "90s",
         };
         var guests = Guests();
         var force = new Option<bool>("--force")

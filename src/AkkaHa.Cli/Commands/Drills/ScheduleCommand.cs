@@ -32,7 +32,7 @@ internal sealed class ScheduleCommand
     private readonly Option<string> _rto = new("--rto")
     {
         Description = "The maximum allowed recovery time. A rehearsal defaults to each guest's own.",
-        DefaultValueFactory = _ => "60s",
+        DefaultValueFactory = _ => "90s",
     };
 
     private readonly Option<string> _guests = DrillCommand.Guests();
