@@ -100,7 +100,7 @@ public sealed record NewDrill
     public required string Node { get; set; }
 
     /// <summary>The recovery time objective.</summary>
-    public double RtoSeconds { get; set; } = 90;
+    public double RtoSeconds { get; set; } = 60;
 
     /// <summary>
     /// Whether the drill affects all guests on the node. Otherwise all but the canaries are moved away first.
@@ -129,7 +129,7 @@ public sealed record DrillTimes
     public double WindowSeconds { get; set; } = 7200;
 
     /// <summary>The recovery time objective.</summary>
-    public double RtoSeconds { get; set; } = 90;
+    public double RtoSeconds { get; set; } = 60;
 
     /// <summary>
     /// Whether the drill affects all guests on the node. Otherwise all but the canaries are moved away first.
