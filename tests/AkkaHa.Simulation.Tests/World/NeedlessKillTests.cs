@@ -35,7 +35,7 @@ public sealed class NeedlessKillTests
         Home.StopsHang = true;
         var (give, withdraw) = Commands(order);
 
-        Cluster.Commit(give);
+        Cluster.Ask<CommandAccepted>(new Submit(give) { AllowsDowntime = true });
         Cluster.Run(10);
         Cluster.Commit(withdraw);
         Cluster.Run(120);
