@@ -6,7 +6,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab;
 
-/// <summary>Writes the HOCON file of a lab node. It sets no timeout, so that a lab shows what a site would get.</summary>
+/// <summary>Writes the HOCON file of a lab node. It sets no timeout, so a lab shows what a site would get.</summary>
 internal static class LabConfiguration
 {
     public static string Of(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)

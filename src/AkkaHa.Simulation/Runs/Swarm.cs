@@ -213,8 +213,8 @@ public static class Swarm
             DriftPercent = chance.Is(0.5) ? 1 : 0,
             RepairSeconds = chance.Between(10, 90),
             Configuration = chance.Is(0.25)
-                ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, silent-grace = 0s, "
-                    + "gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
+                ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, "
+                    + "silent-grace = 0s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
                 : seed % 3 == 0 ? RunPlan.NoGrace
                 : seed % 3 == 1 ? RunPlan.DefaultTolerance : "",
             Faults = [.. Survivable(Times(chance, 5, options.SafetySeconds, pause)

@@ -361,7 +361,8 @@ public class VoteMajorityTests
         (resolver, _) = resolver.Answered(own, now);
         var voter = new VoteMajority(Peer(2), ResolverSettings.Default, TimeSpan.Zero);
 
-        var (_, answer) = voter.Proposed(extends ? proposal : proposal with { Extension = default }, Sees(Peer(1)), now);
+        var (_, answer) =
+            voter.Proposed(extends ? proposal : proposal with { Extension = default }, Sees(Peer(1)), now);
 
         Assert.Null(answer.Refusal);
         Assert.Equal(extends, resolver.Answered(answer, now + roundTrip).Steps.OfType<ResolverStep.Down>().Any());

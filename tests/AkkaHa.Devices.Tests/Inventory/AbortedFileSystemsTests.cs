@@ -18,7 +18,8 @@ public sealed class AbortedFileSystemsTests
         string mount, string before, string after, bool isAborted)
     {
         var volumes = new AbortedFileSystems();
-        bool Check(string options) => volumes.AnyAmong([MountEntry.Parse($"9 1 7:0 / {mount} - ext4 /dev/loop0 {options}")]);
+        bool Check(string options) =>
+            volumes.AnyAmong([MountEntry.Parse($"9 1 7:0 / {mount} - ext4 /dev/loop0 {options}")]);
 
         Check(before);
 

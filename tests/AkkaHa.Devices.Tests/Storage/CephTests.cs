@@ -71,7 +71,8 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
 
         await Real.EventuallyAsync<string?>(() => ProbeAsync(own), _ => Session() != first, "a new session");
         await Real.EventuallyAsync(
-            () => ceph.AdminAsync("ceph", "--admin-daemon", Path.Combine(ceph.Directory, "ceph-mon.a.asok"), "sessions"),
+            () => ceph.AdminAsync(
+                "ceph", "--admin-daemon", Path.Combine(ceph.Directory, "ceph-mon.a.asok"), "sessions"),
             sessions => !sessions.Contains(first.Split('/')[1], StringComparison.Ordinal),
             "the end of the old session");
     }
@@ -82,7 +83,8 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
     {
         var disk = RbdPath.WithLogin($"rbd:{Image("idle")}", "ceph", [ceph.Storage]);
         using var qemu = ChildProcess.Start(new(
-            "qemu-system-x86_64", ["-machine", "none", "-display", "none", "-drive", $"if=none,format=raw,file={disk}"]));
+            "qemu-system-x86_64",
+            ["-machine", "none", "-display", "none", "-drive", $"if=none,format=raw,file={disk}"]));
         var contacts = new StorageContacts(Real.Time, new HostDisks(Real.Time));
         contacts.Follow(tolerance: TimeSpan.FromSeconds(1));
         Task AwaitAsync(StorageContact expected) => Real.EventuallyAsync(
@@ -93,8 +95,10 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
         {
             await AwaitAsync(StorageContact.Answered);
             // Its pings alone keep the contact.
-            await Real.EventuallyAsync(() => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s > 3, "a pause");
-            await Real.EventuallyAsync(() => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s < 3, "a ping");
+            await Real.EventuallyAsync(
+                () => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s > 3, "a pause");
+            await Real.EventuallyAsync(
+                () => StorageSessions.Silence(qemu.Process.Id)?.TotalSeconds, s => s < 3, "a ping");
             ceph.SignalOsd(LibC.SigStop);
             await AwaitAsync(StorageContact.CutOff);
             ceph.SignalOsd(LibC.SigCont);

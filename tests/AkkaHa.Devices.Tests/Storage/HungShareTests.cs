@@ -39,7 +39,8 @@ public sealed class HungShareTests : IDisposable
     {
         await using var share = await HangingFolder.StartAsync(_folder);
         share.Hang(true);
-        var hung = Task.Run(() => ChildProcess.Start(new("true", []) { Output = ChildStream.AppendTo(share.Path + "/log") }));
+        var hung = Task.Run(
+            () => ChildProcess.Start(new("true", []) { Output = ChildStream.AppendTo(share.Path + "/log") }));
         await share.HeldAsync();
 
         var echo = await Task.Run(() => Real.RunAsync("echo", "started")).WaitAsync(Real.Patience);

@@ -44,7 +44,8 @@ public sealed class DegradedNetworkTests
 
         bool HasFailedOver() => others.Any(machine => machine.Guests.ContainsKey(guest));
         Assert.True(
-            cluster.World.RunUntil(HasFailedOver, TimeSpan.FromMinutes(2)), string.Join('\n', cluster.World.Trace.Tail));
+            cluster.World.RunUntil(HasFailedOver, TimeSpan.FromMinutes(2)),
+            string.Join('\n', cluster.World.Trace.Tail));
         cluster.AssertUntouched(others);
     }
 

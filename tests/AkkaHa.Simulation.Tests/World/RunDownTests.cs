@@ -42,7 +42,8 @@ public sealed class RunDownTests
         faults.Schedule(new Fault(FaultKind.Freeze, 5, 200, [lost.Name.Value]));
         faults.Schedule(new Fault(FaultKind.Partition, 5, 200, [lost.Name.Value]));
 
-        var isRecovered = world.RunUntil(() => world.Machines.Values.Any(m => m != lost && m.Guests.ContainsKey(guest)), TimeSpan.FromSeconds(100));
+        var isRecovered = world.RunUntil(
+            () => world.Machines.Values.Any(m => m != lost && m.Guests.ContainsKey(guest)), TimeSpan.FromSeconds(100));
 
         Assert.Null(world.Oracles.Violation);
         Assert.True(isRecovered, string.Join('\n', world.Trace.Tail));

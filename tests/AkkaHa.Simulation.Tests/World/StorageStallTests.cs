@@ -6,7 +6,7 @@ using static AkkaHa.Simulation.Tests.World.ScriptedCluster;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>One host loses the storage. It runs a guest with its own connection, and one with a file on a share.</summary>
+/// <summary>One host loses the storage. One guest has its own connection, and one a file on a share.</summary>
 public sealed class StorageStallTests
 {
     private static readonly ResourceId Connected = ResourceId.Vm(1), OnShare = ResourceId.Vm(2);

@@ -79,7 +79,8 @@ internal static class DowningMapping
     }
 
     public static SetProposal FromWire(this SetProposalPb m) =>
-        new(m.From.FromWire(), m.Round, [.. m.Set.Select(p => p.FromWire())], new ConfigurationVersion(m.Generation, m.Index))
+        new(m.From.FromWire(), m.Round, [.. m.Set.Select(p => p.FromWire())],
+            new ConfigurationVersion(m.Generation, m.Index))
         {
             Extension = TimeSpan.FromTicks(m.ExtensionTicks),
         };

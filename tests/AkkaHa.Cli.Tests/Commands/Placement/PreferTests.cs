@@ -18,7 +18,8 @@ public sealed class PreferTests : IDisposable
         var target = await Home() == "pve3" ? "pve2" : "pve3";
 
         // An embedded guest moves by a restart.
-        Assert.Contains("give --allow-downtime", (await Give("prefer", "vm:100", target)).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "give --allow-downtime", (await Give("prefer", "vm:100", target)).Error, StringComparison.Ordinal);
         var preferred = await Give("prefer", "vm:100", target, "--allow-downtime");
 
         Assert.True(preferred.ExitCode == 0, preferred.Error);
@@ -38,7 +39,8 @@ public sealed class PreferTests : IDisposable
         Assert.Equal(2, refused.ExitCode);
         Assert.Contains($"akkaha group set first pve1=2 {target}=1 --failback on", refused.Error, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await Give("group", "set", "first", "pve1", target, "--avoid", "on", "--allow-downtime")).ExitCode);
+        Assert.Equal(
+            0, (await Give("group", "set", "first", "pve1", target, "--avoid", "on", "--allow-downtime")).ExitCode);
         await Home(target == "pve3" ? "pve2" : "pve3");
         Assert.Contains("\"avoid\": true", (await Give("group", "list", "--json")).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await Give("set", "vm:100", "--rebalance", "off")).ExitCode);

@@ -39,7 +39,8 @@ public sealed class StorageHealthTests
             "10 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO",
             "15 s bad: down",
             "20 s bad: down",
-            "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: on-storage-failure now applies to guests whose own I/O fails",
+            "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: "
+                + "on-storage-failure now applies to guests whose own I/O fails",
             "30 s good: down",
             "35 s good: up. pve1 can access storage nfs again",
             "40 s bad: up",

@@ -138,7 +138,8 @@ public sealed class StorageImpactTests
         var host = seen.Reports[Cluster.Node(1)];
         var guest = words.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate(host.Guests[Cluster.Vm(1)] with { ShowsWriteErrors = true }, With);
-        var reports = seen.Reports.SetItem(Cluster.Node(1), host with { Guests = host.Guests.SetItem(guest.Id, guest) });
+        var reports = seen.Reports.SetItem(
+            Cluster.Node(1), host with { Guests = host.Guests.SetItem(guest.Id, guest) });
         return seen with { Reports = reports };
     }
 

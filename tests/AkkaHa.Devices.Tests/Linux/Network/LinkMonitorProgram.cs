@@ -30,7 +30,8 @@ internal static class LinkMonitorProgram
         try
         {
             await Task.WhenAll(
-                ListenAsync(addresses[0], stop.Token), TickAsync(addresses[2], stop.Token), WatchAsync(monitor, stop.Token));
+                ListenAsync(addresses[0], stop.Token), TickAsync(addresses[2], stop.Token),
+                WatchAsync(monitor, stop.Token));
         }
         catch (OperationCanceledException)
         {

@@ -122,7 +122,8 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await TicksGoOnAsync();
 
         Task<string> RouteOf(string protocol, string port) =>
-            IpAsync(1, "route", "get", Address(LabLink.Cluster, 2), "ipproto", protocol, "sport", "50000", "dport", port);
+            IpAsync(1, "route", "get", Address(LabLink.Cluster, 2), "ipproto", protocol,
+                "sport", "50000", "dport", port);
         Assert.Contains("dev eth2", await RouteOf("tcp", "4400"), StringComparison.Ordinal);
         Assert.Contains("dev eth0", await RouteOf("tcp", "6800"), StringComparison.Ordinal);
         Assert.Contains("dev eth0", await RouteOf("udp", "5405"), StringComparison.Ordinal);
@@ -171,7 +172,8 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     {
         await _network.CreateAsync();
         await _network.PlugAsync(1);
-        await IpAsync(1, "route", "add", Address(LabLink.Cluster, 2), "via", Address(LabLink.Second, 2), "proto", "176");
+        await IpAsync(1, "route", "add", Address(LabLink.Cluster, 2),
+            "via", Address(LabLink.Second, 2), "proto", "176");
 
         Start(1, 2);
         await ReadsAsync(1, "started");
@@ -220,7 +222,8 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         foreach (var node in new[] { 1, 2 })
         {
             await ReadsAsync(node, "The route to peer over the second link is gone.");
-            await Real.EventuallyAsync(() => RoutesAsync(node), routes => routes.Split('\n').Length == 3, "all entries");
+            await Real.EventuallyAsync(
+                () => RoutesAsync(node), routes => routes.Split('\n').Length == 3, "all entries");
         }
 
         await TicksGoOnAsync();
@@ -310,5 +313,6 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     private Task<string> IpAsync(int node, params string[] arguments) => InAsync(node, ["ip", .. arguments]);
 
     private async Task<string> InAsync(int node, params string[] command) =>
-        (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), .. command])).Output.Trim();
+        (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), .. command]))
+            .Output.Trim();
 }
