@@ -73,7 +73,8 @@ public sealed class HungStorageTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await _feeder.UninstallAsync();
-        foreach (var process in _processes)
+        // An sshfs that outlived its server would unmount by itself.
+        foreach (var process in Enumerable.Reverse(_processes))
             process.Kill();
         foreach (var process in _processes)
         {
