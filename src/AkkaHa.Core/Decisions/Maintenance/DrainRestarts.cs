@@ -31,6 +31,8 @@ internal static class DrainRestarts
     public static IEnumerable<ResourceRecord> Returning(ClusterState state, NodeName home) =>
         from guest in state.Resources.Values
         where guest.ReturnTo == home && ClusterState.ReturnsAfterMaintenance(guest)
+        // The end of the maintenance withdraws the stop of a guest that has not left yet.
+        where guest.Actual != ActualState.Relocating || guest.Owner?.Node != home
         where Destination(guest) is { } away && away != home && !MoveRefusals.MigratesLive(state, guest, away, home)
         select guest;
 
