@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
@@ -27,12 +28,12 @@ internal sealed class UnmanagedStarts(GuardFiles files, TimeProvider time)
                 return $"its disk {disk ?? "without a path"} is missing or has no owner records";
             try
             {
-                var records = await Task.WhenAll(
-                    from keeper in keepers
-                    from path in new[] { disk, RealPath(disk) }.OfType<string>().Distinct()
-                    // Any format but raw makes it look for an external data file too.
-                    select new OwnershipFile(keeper, ReadTimeout, time).FindAsync(
-                        new(path) { Format = DiskFormat.Qcow2 })).ConfigureAwait(false);
+                // Any format but raw makes it look for an external data file too.
+                var names = new[] { disk, RealPath(disk) }.OfType<string>().Distinct()
+                    .Select(path => new VmDisk(path) { Format = DiskFormat.Qcow2 });
+                var searches = keepers.Select(keeper => new OwnershipFile(keeper, ReadTimeout, time))
+                    .SelectMany(file => names.Select(file.FindAsync));
+                var records = await Task.WhenAll(searches).ConfigureAwait(false);
                 if (records.SelectMany(found => found).FirstOrDefault(known.IsContradictedBy) is { } record)
                     return $"{record.Guest} has run with its disk {disk} on {record.Owner.Node}";
             }
