@@ -22,6 +22,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     private readonly Dictionary<NodeName, TimeSpan> _withEarlierVotersUntil = [];
     private readonly HashSet<Boot> _freezing = [];
     private readonly Dictionary<Boot, TimeSpan> _lostOverruns = [];
+    private readonly Dictionary<Guest, TimeSpan> _sparedUntil = [];
     private HashSet<(NodeName From, NodeName To)> _open = [];
     private List<NodeName> _voters = [];
     private TimeSpan _nextPoll;
@@ -56,11 +57,15 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
             // The timeout counts twice, because many drivers reset only on the second expiry.
             var bound = settings.Lease.NodeTtl + OverrunOf(machine) + (2 * settings.Watchdog.Timeout) + Margin;
             var alone = world.Elapsed - LastWithMajority(machine.Name);
+            // A node that loses its saved terms no longer spares a guest, and needs the usual time to end it.
+            foreach (var spared in machine.Guests.Values.Except(machine.FencedGuests))
+                _sparedUntil[spared] = world.Elapsed;
+            var fenced = machine.FencedGuests.Where(g => world.Elapsed - _sparedUntil.GetValueOrDefault(g) > bound);
             // A guest that was just started manually is killed only once the node finds it.
             bool IsOverdue(Guest g) =>
                 g is { IsExiting: false, IsHeld: false } && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound);
             if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound
-                && machine.FencedGuests.Any(IsOverdue))
+                && fenced.Any(IsOverdue))
             {
                 board.Violated("S2", FormattableString.Invariant(
                     $"{machine.Name} runs {string.Join(", ", machine.Guests.Keys)}, {alone.TotalSeconds:0.0} s after a majority of the votes could last renew its lease."));

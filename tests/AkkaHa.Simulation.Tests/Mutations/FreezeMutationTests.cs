@@ -43,6 +43,9 @@ public sealed class FreezeMutationTests
                 home.CrashDaemon(TimeSpan.FromHours(1));
                 cluster.Run(40);
                 break;
+            case nameof(FreezeMistakes.DenialNotRead):
+                cluster.Run(30);
+                break;
             case nameof(FreezeMistakes.ReadAloneExtends):
                 home.CrashDaemon(TimeSpan.FromHours(1));
                 home.HeartbeatWrites = StorageState.Failing;
