@@ -402,7 +402,9 @@ public class VoteMajorityTests
         for (now = TimeSpan.FromSeconds(1); ; now += ResolverSettings.TickInterval)
         {
             var hears = now < TimeSpan.FromSeconds(3) ? Sees(two, three) : Sees(two);
-            resolver = resolver.Heard([new DatedReport(new HearingReport(two, now.Ticks, [one], true, Electorate), TimeSpan.Zero), new DatedReport(new HearingReport(three, now.Ticks, [one, two], true, Electorate), TimeSpan.Zero)], now);
+            var ofTwo = new HearingReport(two, now.Ticks, [one], true, Electorate);
+            var ofThree = new HearingReport(three, now.Ticks, [one, two], true, Electorate);
+            resolver = resolver.Heard([new(ofTwo, TimeSpan.Zero), new(ofThree, TimeSpan.Zero)], now);
             (resolver, var steps) = resolver.Look(hears with { Votes = true }, now);
             if (steps.OfType<ResolverStep.Propose>().FirstOrDefault() is not { } propose)
                 continue;
