@@ -69,8 +69,9 @@ public sealed record Move
     public required string Target { get; set; }
 
     /// <summary>
-    /// Whether to migrate even if the node lacks configured capacity or is quarantined. Rules, storage checks and
-    /// checks for running copies still apply. It also overrides admission control, for a relocation too.
+    /// Whether to migrate even if the node lacks capacity. Rules, storage checks and checks for running copies still
+    /// apply. It also overrides admission control, for a relocation too. The relocation of a guest that waits for a
+    /// node then accepts what its refusal has named, but never a missing proof.
     /// </summary>
     public bool Force { get; set; }
 

@@ -96,6 +96,7 @@ internal sealed class LabCluster : IAsyncDisposable
             Osds = options.Osds,
             HasTls = options.HasTls,
             HasQuarantine = options.HasQuarantine,
+            LeavesFencedOff = options.LeavesFencedOff,
             Settings = options.Settings,
         };
         if (plan.UsesCeph && (plan.UsesQemu ? LabCeph.Obstacle : "--storage ceph needs --hypervisor qemu.") is { } why)

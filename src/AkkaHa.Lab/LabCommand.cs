@@ -113,7 +113,7 @@ internal static class LabCommand
         {
             var count = InRange(parsed.GetValue(rounds), "--rounds", 1, 100_000);
             // The soak powers nodes off so often that they would be quarantined.
-            var options = Options(parsed, ScratchDirectory) with { HasQuarantine = false };
+            var options = DrillOptions(parsed) with { HasQuarantine = false };
             return RunDrill(
                 options, (lab, _, progress, cancellation) => new MigrationSoak(lab, count).Run(progress, cancellation),
                 TimeSpan.Zero, parsed.GetValue(_json), parsed.GetValue(_reports), stop);
@@ -148,7 +148,7 @@ internal static class LabCommand
                 : throw new FormatException(
                     FormattableString.Invariant($"--minutes is {parsed.GetValue(minutes)}; expected more than 0."));
             return RunDrill(
-                Options(parsed, ScratchDirectory),
+                DrillOptions(parsed),
                 (lab, _, progress, cancellation) => new CommandSoak(lab, time, parsed.GetValue(seed)).Run(progress, cancellation),
                 TimeSpan.Zero, parsed.GetValue(_json), parsed.GetValue(_reports), stop);
         }));
@@ -171,7 +171,7 @@ internal static class LabCommand
                 _settings, _namespaces, _json, limit, _reports,
             };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
-                Options(parsed, ScratchDirectory), run,
+                DrillOptions(parsed), run,
                 TimeSpan.FromSeconds(parsed.GetValue(limit) ?? DefaultLimit(name, parsed)),
                 parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
             drill.Subcommands.Add(command);
@@ -331,6 +331,9 @@ internal static class LabCommand
     };
 
     private static string DefaultDirectory => Path.Combine(Path.GetTempPath(), "akkaha-lab");
+
+    private static LabOptions DrillOptions(ParseResult parsed) =>
+        Options(parsed, ScratchDirectory) with { LeavesFencedOff = true };
 
     private static string ScratchDirectory => Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
 

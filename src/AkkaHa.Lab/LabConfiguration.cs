@@ -66,6 +66,8 @@ internal static class LabConfiguration
             text.Append(CultureInfo.InvariantCulture, $"  network.migration = \"{network.Network(LabLink.Storage)}\"\n");
         if (!plan.HasQuarantine)
             text.Append("  flap-limit = 0\n");
+        if (plan.LeavesFencedOff)
+            text.Append("  fencing.after-fence = off\n");
         if (plan.HasWatchdogs)
         {
             var device = Watchdogs.EmulatedPrefix + Path.Combine(plan.MachineDirectory(node), EmulatedWatchdogServer.FileName);

@@ -24,5 +24,8 @@ internal sealed record LabOptions(string DirectoryPath, int Nodes, int Vms, bool
     /// <summary>Whether flapping nodes are quarantined. The migration soak turns this off.</summary>
     public bool HasQuarantine { get; init; } = true;
 
+    /// <summary>Whether a fenced machine stays off. A drill checks that it is off, and powers it on itself.</summary>
+    public bool LeavesFencedOff { get; init; }
+
     public bool HasWatchdogs { get; init; }
 }

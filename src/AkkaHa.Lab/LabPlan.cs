@@ -43,6 +43,9 @@ internal sealed record LabPlan(
 
     public bool HasQuarantine { get; init; } = true;
 
+    /// <inheritdoc cref="LabOptions.LeavesFencedOff" />
+    public bool LeavesFencedOff { get; init; }
+
     /// <summary>Whether the disks are images in the lab's own Ceph cluster.</summary>
     public bool UsesCeph { get; init; }
 

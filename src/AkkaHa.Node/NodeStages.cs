@@ -47,6 +47,9 @@ internal sealed class NodeStages(
     NodeSettings settings, DeviceFactory devices, NodeGateway gateway, TimeProvider time, Action<string> warn,
     CancellationToken stop) : IAsyncDisposable
 {
+    // For the journal, the events, the storage heartbeat and the probes, on a host that can create no thread.
+    private const int SpareThreads = 6;
+
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);
 
     private readonly Stack<object?> _owned = [];
@@ -84,6 +87,7 @@ internal sealed class NodeStages(
         await ProbeNetworkAsync().ConfigureAwait(false);
         await CheckHostAsync().ConfigureAwait(false);
         var guests = HostGuests();
+        BlockingThreads.Reserve(SpareThreads);
         // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
         var capabilities = guests.Host.CapabilitiesAsync(stop);
         var (guard, feeder) = await GuardLeaseAsync(guests).ConfigureAwait(false);
@@ -379,6 +383,7 @@ internal sealed class NodeStages(
         var alerts = Own(new LiveAlerts(devices, time, warn));
         alerts.Configure(settings);
         _problems.Add(() => alerts.ProblemsOf(settings.Node));
+        _problems.Add(() => TlsRequirement.ProblemsOf(settings));
         _onReload.Add(alerts.Configure);
         _onExit.Add(alerts.DrainAsync);
         _context.Add(context => context with
@@ -386,7 +391,7 @@ internal sealed class NodeStages(
             Events = events,
             HostJobs = jobs,
             ShutdownHost = shutdown,
-            LoadMeter = new LoadMeter(settings.Node, time),
+            LoadMeter = new LoadMeter(settings.Node, time) { AllowsOvercommit = settings.IsGuestMemoryAuto },
             SystemUuid = systemUuid,
             Alert = alerts,
             HostCpus = Environment.ProcessorCount,

@@ -9,6 +9,7 @@ namespace AkkaHa.Cli.Tests;
 public sealed class DamagedNodeTests : IDisposable
 {
     private const int SigKill = 9;
+    private const int SigTerm = 15;
     private const int StartDaemon = 10;
 
     private readonly Scratch _scratch = new();
@@ -45,6 +46,39 @@ public sealed class DamagedNodeTests : IDisposable
             Assert.Contains("state-damaged", await Run(lab, node, "events"), StringComparison.Ordinal);
             Assert.Contains("3 resources", await Run(lab, node, "state", "verify"), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task One_command_repairs_a_majority_of_damaged_journals_under_running_guests()
+    {
+        await using var lab = await RunningLab.Up(_scratch.Folder, "--power", "ipmi", "--watchdog", "--vms", "3");
+        var guests = Guests(lab);
+        string[] damaged = ["pve2", "pve3"];
+        foreach (var node in damaged)
+        {
+            var daemon = WatchedProcess.Open(lab.DaemonPid(node))!;
+            Assert.True(daemon.Signal(SigTerm));
+            await daemon.Exited;
+        }
+
+        foreach (var machine in damaged.Select(node => Path.GetDirectoryName(lab.Config(node))!))
+        {
+            foreach (var file in Directory.GetFiles(Path.Combine(machine, "data"), "journal.db*"))
+                await File.WriteAllTextAsync(file, "This is no database any more.");
+            var init = (await File.ReadAllTextAsync(Path.Combine(machine, "machine.pid"))).Split(' ')[0];
+            Assert.True(WatchedProcess.Open(int.Parse(init, CultureInfo.InvariantCulture))!.Signal(StartDaemon));
+        }
+
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (await Run(lab, "pve1", "problems") is var problems
+            && !problems.Contains("quorum repair", StringComparison.Ordinal))
+            Assert.False(patience.IsCancellationRequested, problems);
+        Assert.DoesNotMatch("systemctl start|is unreachable", await Run(lab, "pve1", "problems"));
+        var said = await Run(lab, "pve1", "quorum", "repair");
+
+        Assert.True(said.Contains("The cluster is armed again", StringComparison.Ordinal), said);
+        await UntilItVotes(lab, "pve3");
+        Assert.Equal(guests, Guests(lab));
     }
 
     private static List<string> Guests(RunningLab lab) =>

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
@@ -79,6 +80,20 @@ public sealed class TlsRequirementTests : IDisposable
 
         Assert.Empty(await UpgradeAsync(file));
         Assert.Empty(await UpgradeAsync(Config(Remote, "")));
+    }
+
+    [Theory]
+    [InlineData(Remote, "certificate = none", true)]
+    [InlineData("127.0.0.1", "certificate = none", false)]
+    [InlineData(Remote, "{0}, authority = system", true)]
+    [InlineData(Remote, "{0}, authority = \"{1}/ca.pem\"", false)]
+    public void A_node_that_outsiders_can_control_has_a_critical_problem(string host, string tls, bool isOpen)
+    {
+        var file = Config(host, string.Format(null, tls, Certificate, _scratch.Folder));
+
+        var problems = TlsRequirement.ProblemsOf(SettingsReader.ReadFile(file));
+
+        Assert.Equal(isOpen, problems.Any(problem => problem.Kind.Severity == Severity.Critical));
     }
 
     private async Task<string> UpgradeAsync(string file)

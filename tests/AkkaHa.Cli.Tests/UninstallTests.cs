@@ -9,7 +9,7 @@ public sealed class UninstallTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task All_watchdogs_are_disarmed_while_a_guest_keeps_running()
+    public async Task All_watchdogs_are_disarmed_and_all_disks_released_while_a_guest_keeps_running()
     {
         var settings = _scratch.File("patient.conf", "akkaha { lease.node-ttl = 30s, watchdog.timeout = 20s }");
         await using var lab = await RunningLab.Up(
@@ -24,6 +24,7 @@ public sealed class UninstallTests : IDisposable
         Assert.True(added.ExitCode == 0, added.Output + added.Error);
         var guest = lab.GuestPid(host);
 
+        Assert.Contains("has owner records", await SetUp(lab, "early"), StringComparison.Ordinal);
         Assert.Equal(2, (await Run("cluster", "uninstall")).ExitCode);
         var result = await Run("cluster", "uninstall", "--yes");
 
@@ -33,5 +34,17 @@ public sealed class UninstallTests : IDisposable
             await Task.Delay(200, patience.Token);
         Assert.All(nodes, node => Assert.Equal("disarmed", File.ReadAllText(Path.Combine(lab.Folder, "machines", node, "watchdog"))));
         Assert.Equal(guest, lab.GuestPid(host));
+        Assert.DoesNotContain("owner records", await SetUp(lab, "late"), StringComparison.Ordinal);
+    }
+
+    /// <summary>Sets up another cluster on the lab's storage, and returns what that prints.</summary>
+    private async Task<string> SetUp(RunningLab lab, string folder)
+    {
+        var result = await Akkaha.Run(
+            _scratch.Folder, "setup", "--folder", Path.Combine(_scratch.Folder, folder), "--name", "new1",
+            "--nodes", "new1=127.98.7.1", "--hypervisor", "qemu",
+            "--storage", $"vm={Path.Combine(lab.Folder, "shared")}");
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        return result.Output;
     }
 }

@@ -192,6 +192,11 @@ internal static class Samples
             Supplies = StandbyStatus.None.Supplies.Add(Claim.SmallPages, 4096),
             CheckAge = TimeSpan.Zero,
             CannotVote = true,
+            Lacks = StandbyStatus.None.Lacks.Add(_vm, "the USB device 1cf1:0030"),
+            Memory = new(900, ImmutableSortedDictionary<ResourceId, int>.Empty.Add(_vm, 140))
+            {
+                AllowsOvercommit = true,
+            },
         },
     };
 
@@ -443,6 +448,10 @@ internal static class Samples
         new NoteDisks(_vm, DateTimeOffset.UnixEpoch) { BackupFiles = ["web.backup"] },
         new NoteDisks(_vm, DateTimeOffset.UnixEpoch) { Switch = new("/a", "/b", DiskFormat.Qcow2) { Storage = "nfs" } },
         new NoteSavedMemory(_vm, IsSaved: true),
+        new StartOnNode(_vm, new("pve2"), "it has too little memory"),
+        new ParkResource(_vm, "it may crash its hosts") { RetryAt = DateTimeOffset.UnixEpoch.AddDays(1) },
+        new NoteData(
+            _vm, GuestData.Unknown with { NeededMemoryMib = 160, RanAt = DateTimeOffset.UnixEpoch.AddDays(1) }),
         new NoteBorrower(_vm, ResourceId.Vm(7)),
         new NoteData(_vm, DriverSamples.Data),
         new NoteCopy(_vm, _session) { IsPermit = true, AwaitsRun = true },
@@ -619,6 +628,7 @@ internal static class Samples
             Electorate = _electorate,
             Committed = _configuration,
             HasNoVote = true,
+            IsDamaged = true,
             YourReplica = _uuid,
             Agreement = new Agreement(Agreement.None.Values.Add("akkaha.lease.node-ttl", "10 s")),
         },

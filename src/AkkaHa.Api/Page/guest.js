@@ -109,6 +109,8 @@ function actions({ id, actual, requested }, targets, force) {
     requested === 'started' && actual === 'started' && button('restart', 'Restart', 'operator', restart),
     requested !== 'ignored' && button('ignore', 'Ignore', 'operator', ignore),
     actual === 'error' && button('clear', 'Retry', 'operator', retry),
+    actual === 'recovery' && targets.length > 0 && h('span', { class: 'row' }, field('Target', to),
+      button('start-anyway', 'Start anyway', 'operator', () => startAnyway(id, to.value))),
     actual === 'started' && targets.length > 0 && h('span', { class: 'row' }, field('Target', to),
       button('migrate', 'Migrate', 'operator', () => move('Migration', 'migrate', to.value)),
       button('relocate', 'Relocate', 'operator', relocate)),
@@ -116,6 +118,13 @@ function actions({ id, actual, requested }, targets, force) {
     button('remove', 'Remove from HA', 'admin', () => remove(id), 'danger'),
     actual === 'started' && targets.length > 0 && h('small', {},
       'Migrate moves it while it keeps running. Relocate shuts it down, and boots it on the target.'));
+}
+
+// Without force, the refusal says what the start would accept.
+function startAnyway(id, target) {
+  const start = (force, offers) => order(`Start of ${titleOf(id)} on ${target} requested`, 'POST',
+    `/v1/resources/${id}/relocate`, { target, force }, offers);
+  return start(false, { '--force': ['Accept and start', () => start(true)] });
 }
 
 // References are purged only if the dialog has listed them.

@@ -83,6 +83,7 @@ internal sealed partial class Assessment
                 Reason = outcome.Objection?.Reason.Name,
                 Problem = outcome.Objection is { } objection ? Sentence(Clean(objection.Text)) : null,
                 FromReplica = outcome.Target is not null && guest.Definition.Driver!.AcceptsDataLoss,
+                Overcommits = failure.Overcommits(guest),
                 TargetWithAkkaHa = verdicts[guest.Id] is { Objection: null } verdict ? verdict.Target?.Value : null,
             };
         var isKnown = failure.Hosts.All(host => _cluster.SurveyOf(host) is { Outage: null });

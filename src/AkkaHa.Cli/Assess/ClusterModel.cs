@@ -28,7 +28,7 @@ internal sealed class ClusterModel
             Zones = cluster.Zones,
             Nodes = hosts.ToImmutableSortedDictionary(host => host.Name, NodeOf),
             Resources = cluster.Guests.ToImmutableSortedDictionary(
-                guest => guest.Id, guest => RecordOf(guest.Found).Evidence.Adopted(SessionOf(guest.Host), default)),
+                guest => guest.Id, guest => Measured(guest).Evidence.Adopted(SessionOf(guest.Host), default)),
         };
         Seen = new Observations
         {
@@ -75,6 +75,14 @@ internal sealed class ClusterModel
         where StampOn(host, guest, home)?.IsOtherThan(home) == true
         let storage = guest.Definition.Disks.First(disk => disk.Path == home.Path).Storage
         select new DataMismatch.WritesMissing(storage, guest.Host).Text).FirstOrDefault();
+
+    private ResourceRecord Measured(AssessedGuest guest)
+    {
+        var record = RecordOf(guest.Found);
+        var memory = Cluster.Host(guest.Host)?.Checks?.Report.Standby.Memory;
+        var needed = UsageNotes.NeededMemory(record, memory, Cluster.Now);
+        return record with { Data = record.Data with { NeededMemoryMib = needed } };
+    }
 
     private static Session SessionOf(NodeName node) => new(new(node, new("assessed")), 0);
 

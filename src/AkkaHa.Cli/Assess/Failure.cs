@@ -38,6 +38,7 @@ internal sealed class Failure
     private readonly ClusterModel _model;
     private readonly ClusterState _after;
     private readonly PlacementRound _round;
+    private readonly HashSet<ResourceId> _overcommitting = [];
 
     /// <param name="model">The cluster.</param>
     /// <param name="names">Hosts and zones.</param>
@@ -106,9 +107,16 @@ internal sealed class Failure
     /// <summary>Takes the guest's memory, ports and devices on that host, for the guests that follow.</summary>
     public void Place(AssessedGuest guest, NodeName host)
     {
-        if (_after.Nodes.ContainsKey(host))
-            _round.Reserve(_after.Resources[guest.Id], host);
+        if (!_after.Nodes.ContainsKey(host))
+            return;
+        var record = _after.Resources[guest.Id];
+        if (_round.ReliesOnUse(record, host))
+            _overcommitting.Add(guest.Id);
+        _round.Reserve(record, host);
     }
+
+    /// <summary>Whether the guest was placed on a host that lacks room for its configured memory.</summary>
+    public bool Overcommits(AssessedGuest guest) => _overcommitting.Contains(guest.Id);
 
     /// <summary>The daemon's verdicts, with these rules and groups.</summary>
     public IEnumerable<GuestVerdict> VerdictsIn(ClusterState state) =>

@@ -20,5 +20,11 @@ internal static class HiddenCommands
         yield return HiddenCommand.Create(
             SettingsUpgrade.CommandName, "a step of the package's upgrade",
             (arguments, _) => CommandRunner.Run(() => Task.FromResult(SettingsUpgrade.Run(arguments.Single()))));
+        yield return HiddenCommand.Create(
+            SettingsUpgrade.SafeDefaultsName, "a step of the package's upgrade",
+            (arguments, _) => CommandRunner.Run(() => SettingsUpgrade.TakeSafeDefaultsAsync(arguments.Single())));
+        yield return HiddenCommand.Create(
+            SettingsUpgrade.CheckName, "a step of the package's upgrade",
+            (arguments, _) => CommandRunner.Run(() => Task.FromResult(SettingsUpgrade.Check(arguments.Single()))));
     }
 }

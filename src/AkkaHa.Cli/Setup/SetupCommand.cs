@@ -79,6 +79,14 @@ internal sealed class SetupCommand(
             bmc.Print(Console.Out);
         foreach (var warning in answers.Warnings(own))
             Console.WriteLine($"!!  {warning}");
+        var storages = SettingsReader.ReadFile(_files.Node).Storages.Values.Select(storage => storage.Definition);
+        if (!await ForeignClaims.ClearAsync(storages, _questions).ConfigureAwait(false) && starts)
+        {
+            throw new OperatorException(
+                $"The daemon was not started. {_files.Node} is complete. Once no other cluster claims the disks: "
+                + FirstStart.Service);
+        }
+
         return await FinishAsync(starts, answers.JoinSteps(own)).ConfigureAwait(false);
     }
 

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Setup;
@@ -39,10 +41,15 @@ internal sealed class SetupInterview(
             HeartbeatDisk = await SetupSan.ChooseHeartbeatAsync(parsed.GetValue(options.Heartbeat), answers, questions)
                 .ConfigureAwait(false),
         };
-        var alertQuestion = "Send alerts to (mail addresses or a webhook's URL), empty for "
-            + (driver.Setup is IClusterPlatform { Title: var title } ? $"{title}'s notifications" : "none");
+        var mailsRoot = driver.Setup is not IClusterPlatform && ToolPath.Find(AlertMail.Sendmail) is not null;
+        var byDefault = driver.Setup is IClusterPlatform { Title: var title } ? $"{title}'s notifications"
+            : mailsRoot ? "mail to root"
+            : "none";
+        var alertQuestion = $"Send alerts to (mail addresses or a webhook's URL), empty for {byDefault}";
         answers = await ReadAsync(options.Alerts, alertQuestion, typed => Checked(answers.WithAlerts(typed)))
             .ConfigureAwait(false);
+        if (mailsRoot && answers is { AlertMail.IsEmpty: true, AlertWebHook: null })
+            answers = answers with { AlertMail = ["root"] };
         return new(answers, bmcs, password);
     }
 

@@ -36,9 +36,6 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     /// <summary>Whether the platform holds the device, and hands it over in a step of its own.</summary>
     private bool IsOfPlatform { get; init; }
 
-    /// <summary>Whether the platform's own HA relies on it, so that refusing it would end the failovers.</summary>
-    private bool IsTrustedToday { get; init; }
-
     private string Device { get; init; } = WatchdogDevices.Default;
 
     /// <summary>The timeout that the other nodes have, if the shared configuration lacks it.</summary>
@@ -51,7 +48,6 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         var given = new SetupWatchdog(parsed.GetValue(options.Softdog), parsed.GetValue(options.VirtualHost))
         {
             IsOfPlatform = answers.Driver.Setup is IClusterPlatform,
-            IsTrustedToday = files.IsOfThisHost && answers.Driver.Setup is IClusterPlatform { HasOwnHaGuests: true },
         };
         if (own == answers.Arbiter)
             return given;
@@ -158,7 +154,7 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         if (needsVirtual)
             Console.WriteLine(VirtualRisk);
         var question = $"Fail over on {(needsSoftdog ? "softdog's" : "its watchdog's")} timeout nevertheless?";
-        if (await questions.ConfirmOrDefaultAsync(question, byDefault: IsTrustedToday).ConfigureAwait(false))
+        if (await questions.ConfirmOrDefaultAsync(question, byDefault: IsOfPlatform).ConfigureAwait(false))
         {
             return this with
             {
@@ -171,6 +167,7 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
 
         var missing = $"{(needsSoftdog ? " --softdog" : "")}{(needsVirtual ? " --virtual-host" : "")}";
         Console.WriteLine($"No failover relies on the watchdog. To accept that risk: akkaha setup{missing}");
-        return this with { IsUsed = IsOfPlatform && !needsSoftdog };
+        // It still resets a host that hangs, whose new boot is a proof.
+        return this with { IsUsed = true };
     }
 }

@@ -36,6 +36,9 @@ internal sealed record BootstrapStatus(FormationStanding Standing, int Votes, st
 
     /// <summary>The reachable nodes that currently have no vote.</summary>
     public ImmutableSortedSet<NodeName> Voteless { get; init; } = [];
+
+    /// <inheritdoc cref="Formation.Damaged" />
+    public ImmutableSortedSet<NodeName> Damaged { get; init; } = [];
 }
 
 /// <summary>
@@ -65,6 +68,7 @@ internal sealed class BootstrapActor : TimedActor
     private ClusterStay? _stay;
     private string _loggedWait = "";
     private ReplicaConfiguration? _replica;
+    private Configuration? _lastCommitted;
     private int _askedLast;
 
     public BootstrapActor(
@@ -96,6 +100,7 @@ internal sealed class BootstrapActor : TimedActor
                 Electorate = _formation.Told,
                 Committed = _replica?.Committed,
                 HasNoVote = _formation.HasNoVote,
+                IsDamaged = _replica?.IsDamaged == true,
                 YourReplica = _replica?.Configuration?.VoterOn(question.Node)?.Replica ?? Guid.Empty,
                 Agreement = _agreement(),
             });
@@ -115,7 +120,8 @@ internal sealed class BootstrapActor : TimedActor
         Receive<ReplicaConfiguration>(m =>
         {
             // The stand-in for a replica that was damaged while it ran knows no voters, and needs them for its reset.
-            if (m.Committed is null && _replica?.Committed is { } known)
+            _lastCommitted = m.Committed ?? _lastCommitted;
+            if (m is { Committed: null, IsDamaged: true } && _lastCommitted is { } known)
                 Context.Local(ActorNames.Replica).Tell(new HearConfiguration(known));
             _replica = m;
             if (Formation.ClusterOf(m.Committed, m.Configuration) is { } cluster)
@@ -365,6 +371,7 @@ internal sealed class BootstrapActor : TimedActor
                 Electorate = Votes,
                 Reachable = _formation.Heard(Now),
                 Voteless = _formation.Voteless(Now),
+                Damaged = _formation.Damaged(Now),
             };
         }
 

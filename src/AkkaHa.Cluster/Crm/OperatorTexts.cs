@@ -24,6 +24,7 @@ internal static class OperatorTexts
         RestartResource c => $"restart {c.Id}",
         ClearError c => $"clear the error of {c.Id}",
         NoteCopy c => $"manual start or incoming migration of {c.Id} on {c.Session.Node}",
+        StartOnNode c => c.Summary,
         MoveResource c => $"{(c.Kind == MoveKind.Migrate ? "migrate" : "relocate")} {c.Id} to {c.Target}",
         PutGroup { Group.Avoids: true } c => $"set group {c.Group.Name} to {c.Group.Describe()}",
         PutGroup c =>
@@ -173,6 +174,7 @@ internal static class OperatorTexts
         ClearError c => c.Id.ToString(),
         NoteCopy c => c.Id.ToString(),
         MoveResource c => c.Id.ToString(),
+        StartOnNode c => c.Id.ToString(),
         Thaw c => c.Id.ToString(),
         SetMaintenance c => c.Node.Value,
         BeginLeave c => c.Node.Value,

@@ -45,6 +45,7 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly FingerprintMonitor _disks;
     private readonly ReplacedImageMonitor _images;
     private readonly PortMonitor _ports;
+    private readonly ClaimRelease _claims;
     private readonly List<IDriverReports> _reports;
     private readonly NodeName _self;
     private readonly Task _running;
@@ -67,6 +68,7 @@ internal sealed class DriverServices : IAsyncDisposable
         _images = new ReplacedImageMonitor(node, host.ReplacedImages, () => _readiness.Guests);
         var ports = new PortRepair([.. DriverSet.Members(drivers).OfType<IGuestPorts>()], new BridgePorts());
         _ports = new PortMonitor(node, ports, () => _readiness.Guests);
+        _claims = new ClaimRelease(() => _readiness.Guests, host.ReleaseDisksAsync, node.Time);
         _syncs =
         [
             .. from driver in DriverSet.Members(drivers)
@@ -83,6 +85,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 _standby.RunAsync(_stop.Token),
                 _images.RunAsync(_stop.Token),
                 _ports.RunAsync(_stop.Token),
+                _claims.RunAsync(_stop.Token),
             ]);
     }
 
@@ -90,7 +93,12 @@ internal sealed class DriverServices : IAsyncDisposable
     public ImmutableSortedDictionary<ResourceId, string> CannotRun => _readiness.CannotRun;
 
     /// <inheritdoc cref="NodeReport.Standby" />
-    public StandbyStatus Standby => _standby.Status with { Doubts = _readiness.Doubts, CheckAge = _readiness.CheckAge };
+    public StandbyStatus Standby => _standby.Status with
+    {
+        Doubts = _readiness.Doubts,
+        Lacks = _reports.SelectMany(driver => driver.Lacks).ToImmutableSortedDictionary(),
+        CheckAge = _readiness.CheckAge,
+    };
 
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
@@ -115,7 +123,8 @@ internal sealed class DriverServices : IAsyncDisposable
 
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 
-    public Task AwaitReleaseAsync(ResourceId id) => Task.WhenAll(_syncs.Select(sync => sync.AwaitReleaseAsync(id)));
+    public Task AwaitReleaseAsync(ResourceId id) =>
+        Task.WhenAll(_syncs.Select(sync => sync.AwaitReleaseAsync(id)).Append(_claims.ReleaseAsync(id)));
 
     /// <inheritdoc cref="ISharedDefinitions.SendDisksAsync" />
     public Task SendDisksAsync(Action<string> warn, CancellationToken cancellationToken) =>

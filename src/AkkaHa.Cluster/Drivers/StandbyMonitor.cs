@@ -31,6 +31,7 @@ internal sealed class StandbyMonitor(
         .ToImmutableSortedDictionary(name => name, name => new TrialHistory(name), StringComparer.Ordinal);
 
     private StandbyStatus _found = StandbyStatus.None;
+    private DateTimeOffset _lastFailedStart;
     private TimeSpan _lastQuiet = node.Time.GetElapsedTime(0);
 
     public DeviceThread Thread { get; init; } = new("standby-check");
@@ -108,7 +109,10 @@ internal sealed class StandbyMonitor(
             Thread.RunAsync(() => (Unwritable(), trial.Conditions()), _poll, node.Time, stop);
 
         var found = await InspectAsync().ConfigureAwait(false);
-        var (history, conditions) = (_trials[driver], $"{found}");
+        // A start that has failed here may be the first sign of a fault of this host.
+        var failedAt = guests().Where(guest => guest.FailedNodes.Contains(node.Self)).Max(guest => guest.FailedAt);
+        _lastFailedStart = failedAt > _lastFailedStart ? failedAt.Value : _lastFailedStart;
+        var (history, conditions) = (_trials[driver], $"{found} {_lastFailedStart.UtcTicks}");
         if (!history.IsDue(conditions, Now))
             return;
         var failure = found.Unwritable;

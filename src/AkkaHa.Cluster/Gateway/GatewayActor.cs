@@ -291,6 +291,7 @@ internal sealed class GatewayActor : ReceiveActor
         [
             VoteProblems.WithoutHosts(bootstrap.Electorate.Voters, bootstrap.Reachable, _node.Arbiters)
             ?? (replica.Learns == LearnerReason.Damaged ? DamageTexts.WayOut(_node.Self, bootstrap.Reachable) : null)
+            ?? DamageTexts.OfOthers(bootstrap.Electorate.Voters, bootstrap.Reachable, bootstrap.Damaged)
             ?? VoteProblems.WayOut(
                 _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
                 bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
@@ -298,13 +299,20 @@ internal sealed class GatewayActor : ReceiveActor
         ];
         var own = advice.OfType<string>()
             .Select(text => new Problem(ProblemKinds.QuorumAdvice, Problem.WholeCluster, text));
-        return status.WithFindings(own.Concat(status.Findings)) with
+        // Without quorum, the log cannot record that a stopped daemon runs again.
+        var answering = bootstrap.Reachable.Union(bootstrap.Voteless).Union(bootstrap.Damaged);
+        bool IsOutdated(Problem problem) =>
+            problem.Kind == ProblemKinds.DaemonStopped && answering.Any(node => node.Value == problem.Subject);
+        return status.WithFindings(own.Concat(status.Findings.RemoveAll(IsOutdated))) with
         {
             Votes = bootstrap.Votes,
             ExpectedVotes = bootstrap.Electorate.Voters.Count,
             IsQuorate = false,
-            Nodes = status.Nodes.ConvertAll(
-                node => node is { Condition: "online", IsReachable: false } ? node with { Condition = "unknown" } : node),
+            Nodes = status.Nodes.ConvertAll(node => node with
+            {
+                Condition = node is { Condition: "online", IsReachable: false } ? "unknown" : node.Condition,
+                IsReachable = node.IsReachable || answering.Contains(node.Name),
+            }),
         };
     }
 }

@@ -14,14 +14,32 @@ internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
 {
     public sealed record LoadMeasured(IActorRef Crm, NodeLoad? Load);
 
+    public sealed record MemoryMeasured(MemoryUse? Use);
+
     public sealed record JobPolled(IActorRef Crm, HostJobResult? Result, string? Warning = null);
 
     public sealed record FaultInjected(IActorRef Crm, DrillFault Fault, string? Problem);
 
-    private bool _isPolling;
+    private static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(4);
 
-    /// <summary>The guests of the last scan.</summary>
-    public IReadOnlyList<RunningGuest> Guests { get; set; } = [];
+    private bool _isPolling;
+    private TimeSpan _memoryDueAt;
+
+    private IReadOnlyList<RunningGuest> Guests { get; set; } = [];
+
+    /// <param name="guests">What the scan has found.</param>
+    /// <param name="managed">The guests that HA manages. The memory of the others simply is not available.</param>
+    public void OnScan(IReadOnlyList<RunningGuest> guests, IReadOnlyDictionary<ResourceId, GuestReport> managed)
+    {
+        var now = lrm.Node.BootTime();
+        var isDue = now >= _memoryDueAt || guests.Count != Guests.Count;
+        Guests = guests;
+        if (!isDue || devices.LoadMeter is not { } meter)
+            return;
+        _memoryDueAt = now + MemoryInterval;
+        var own = guests.Where(guest => guest.Id is { } id && managed.GetValueOrDefault(id) is { IsReleased: false });
+        lrm.Await(meter.MeasureMemoryAsync([.. own]), use => new MemoryMeasured(use), _ => new MemoryMeasured(null));
+    }
 
     public void OnLoadRequest(IActorRef crm)
     {

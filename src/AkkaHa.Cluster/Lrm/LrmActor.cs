@@ -198,6 +198,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<Retired>(m => Take(_manager.Retired(m.IsEmpty)));
         Receive<RetireFailed>(m => Take(_manager.Stay(m.Why)));
         Receive<UplinksChecked>(m => (_reporter.DeadUplinks, _isCheckingUplinks) = (m.Dead, false));
+        Receive<HostDuties.MemoryMeasured>(m => _reporter.Memory = m.Use?.After(_reporter.Memory) ?? _reporter.Memory);
         Receive<LrmWarning>(m => _lrm.Warn(m.Text));
         Receive<ReplicaStatus>(_definitions.OnReplica);
         Receive<KnownGuests>(_definitions.OnKnownGuests);
@@ -333,7 +334,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
     private void OnListed(IReadOnlyList<RunningGuest> guests, IReadOnlyList<ForeignGuest> unlisted)
     {
-        _host.Guests = guests;
+        _host.OnScan(guests, _manager.Guests);
         CheckUplinks();
         Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed, unlisted)));
     }

@@ -34,13 +34,18 @@ internal sealed class LrmReporter(
     /// <summary>Null while it is unknown.</summary>
     public ImmutableSortedDictionary<ResourceId, string>? DeadUplinks { get; set; }
 
+    /// <summary>Null until it has been measured.</summary>
+    public MemoryUse? Memory { get; set; }
+
     public void RefreshMarks() => _marks = storages.MarkViews;
 
     public void Report(LocalManager manager)
     {
         RecordKilledCopies();
-        var report = describe(session, ++_sequence, manager.Guests) with
+        var host = describe(session, ++_sequence, manager.Guests);
+        var report = host with
         {
+            Standby = host.Standby with { Memory = Memory },
             AsOf = manager.AsOf,
             AuditRound = manager.AuditRound,
             Drivers = [.. lrm.VmHost.Drivers],

@@ -41,6 +41,7 @@ internal sealed class GenerationActor : TimedActor
     private readonly IActorRef _asker;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private LeftOutVoters _left = LeftOutVoters.Of(ImmutableSortedDictionary<NodeName, int>.Empty);
+    private ImmutableSortedSet<NodeName> _damaged = [];
     private ReplicaStatus? _replica;
     private Leader? _leader;
 
@@ -70,6 +71,7 @@ internal sealed class GenerationActor : TimedActor
 
     private void OnBootstrap(BootstrapStatus status)
     {
+        _damaged = status.Damaged;
         if (NewGeneration.Refuse(status.Standing) is { } reason)
             Refuse(reason);
         else
@@ -86,6 +88,8 @@ internal sealed class GenerationActor : TimedActor
             _node.Self, isRolledBack, _node.Voters, status.Configuration, _command.Votes, _command.Dead);
         if (reason is not null)
             Refuse(reason);
+        else if (NewGeneration.ExcludesOnlyDamaged(_command.Dead, _damaged, _command.Disarms))
+            Lead();
         else if (LeftOutVoters.AreRead(_command.OperatorKnowsOff, _command.IsForced))
             ReadPower();
         else

@@ -71,7 +71,11 @@ internal sealed class QuorumInquiry : ReceiveActor
             Voters =
             [
                 .. electorate.Voters.Select(n => new VoterStatus(
-                    n, reachable.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? "")),
+                    n, reachable.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? "")
+                {
+                    IsDamaged = !isQuorate && _bootstrap?.Damaged.Contains(n) == true,
+                    IsIntact = !isQuorate && _bootstrap?.Reachable.Contains(n) == true,
+                }),
             ],
         });
         Context.Stop(Self);

@@ -41,8 +41,14 @@ internal sealed record ReplicaConfiguration(Configuration? Configuration, bool I
     /// <summary>The replica id that a configuration can make a voter; empty if it is down or needs a reset.</summary>
     public Guid Replica { get; init; }
 
-    public static ReplicaConfiguration Of(Replica replica) =>
-        new(replica.Configuration, replica.IsSound) { Committed = replica.Committed, Replica = replica.Candidate };
+    public bool IsDamaged { get; init; }
+
+    public static ReplicaConfiguration Of(Replica replica) => new(replica.Configuration, replica.IsSound)
+    {
+        Committed = replica.Committed,
+        Replica = replica.Candidate,
+        IsDamaged = replica.Damage is not null,
+    };
 }
 
 /// <summary>Gives this node's replica a voter configuration that other nodes have committed, to persist.</summary>

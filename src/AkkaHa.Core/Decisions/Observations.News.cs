@@ -102,7 +102,12 @@ internal sealed partial record Observations
         // An unchanged report is not stored, so that it triggers no decision pass.
         return known?.SaysTheSameAs(report) == true && !isAwaited
             ? next
-            : next with { Reports = Reports.SetItem(name, report), Hosts = Hosts.WithReport(report, now) };
+            : next with
+            {
+                Reports = Reports.SetItem(name, report),
+                Hosts = Hosts.WithReport(report, now),
+                RepairedAt = known is null || report.StartFaults < known.StartFaults ? now : RepairedAt,
+            };
     }
 
     /// <summary>

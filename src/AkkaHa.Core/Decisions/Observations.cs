@@ -32,6 +32,9 @@ internal sealed partial record Observations
     public ImmutableSortedDictionary<NodeName, TimeSpan> ReturnedAt { get; init; } =
         ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>When a node last joined, or reported the end of a fault that can make starts fail.</summary>
+    public TimeSpan? RepairedAt { get; init; }
+
     /// <summary>When this CRM last armed the cluster, on the monotonic clock; null if it never has.</summary>
     public TimeSpan? ArmedAt { get; init; }
 

@@ -15,6 +15,19 @@ internal static class DamageTexts
         $"{node} is rewriting its journal.db from memory, because the file is damaged: {damage.TrimEnd('.')}. "
         + "Check its disk";
 
+    /// <summary>The advice on an intact voter without quorum; null if no other journal is damaged.</summary>
+    public static string? OfOthers(
+        ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> intact, ImmutableSortedSet<NodeName> damaged)
+    {
+        if (damaged.IsEmpty)
+            return null;
+        var found = $"the journal is damaged on {string.Join(" and ", damaged)}";
+        return voters.Except(intact).Except(damaged) is { IsEmpty: false } away
+            ? $"{found}. Bring {string.Join(" and ", away)} back first, since the newest state may be there"
+            : $"{found}, and the intact voters are no majority. To restore all from the intact ones while the guests "
+                + "keep running: akkaha quorum repair";
+    }
+
     public static string SetAside(NodeName node) =>
         $"{node} keeps its damaged journal as journal.db.damaged, and continues with a new one. Check its disk";
 

@@ -19,6 +19,9 @@ internal sealed record FormationAnswer(NodeName Node, long Incarnation, Formatio
     /// <summary>Whether its replica is a learner, although its node may be a voter.</summary>
     public bool HasNoVote { get; init; }
 
+    /// <summary>Whether its journal is damaged, so that it cannot vote until a CRM has emptied it.</summary>
+    public bool IsDamaged { get; init; }
+
     /// <summary>The replica that <see cref="Electorate"/> names for the asking node; empty if it names none.</summary>
     public Guid YourReplica { get; init; }
 
@@ -230,7 +233,8 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
     /// <summary>The reachable voters that can vote, including this node if it can.</summary>
     public ImmutableSortedSet<NodeName> Heard(TimeSpan now)
     {
-        var fresh = Fresh(now).Where(a => !a.HasNoVote).Select(a => a.Node).Where(Voters.Contains).ToImmutableSortedSet();
+        var fresh = Fresh(now).Where(a => a is { HasNoVote: false, IsDamaged: false }).Select(a => a.Node)
+            .Where(Voters.Contains).ToImmutableSortedSet();
         return Voters.Contains(Self) && !HasNoVote ? fresh.Add(Self) : fresh;
     }
 
@@ -242,6 +246,10 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
         var answered = Fresh(now).Where(a => a.HasNoVote).Select(a => a.Node);
         return Voters.Intersect(HasNoVote ? answered.Append(Self) : answered);
     }
+
+    /// <summary>The other voters that have just answered that their journals are damaged.</summary>
+    public ImmutableSortedSet<NodeName> Damaged(TimeSpan now) =>
+        Voters.Intersect(Fresh(now).Where(a => a.IsDamaged).Select(a => a.Node));
 
     /// <summary>
     /// Records that another node has quarantined this actor system, so that the two can never share a cluster. This
@@ -286,12 +294,14 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
                 + "voter list. It joins as soon as its akkaha.data-directory is writable";
         var reachable = Heard(now);
         var majority = Majorities.Of(Voters.Count);
-        var voteless = Voteless(now);
-        var silent = Voters.Except(reachable).Except(voteless);
+        var damaged = Damaged(now);
+        var voteless = Voteless(now).Except(damaged);
+        var silent = Voters.Except(reachable).Except(voteless).Except(damaged);
         return reachable.Count < majority
             ? VoteProblems.NoQuorum(reachable.Count, Voters.Count)
                 + (silent.IsEmpty ? "" : $"; no answer from {string.Join(", ", silent)}")
                 + (voteless.IsEmpty ? "" : $"; reachable, but without a vote: {string.Join(", ", voteless)}")
+                + (damaged.IsEmpty ? "" : $"; reachable, but with a damaged journal: {string.Join(", ", damaged)}")
             : "a majority of the voters is reachable; joining or forming a cluster";
     }
 

@@ -86,4 +86,12 @@ internal static class NewGeneration
     /// <param name="promised">The highest epoch that this node knows.</param>
     /// <param name="generation">The <see cref="Number"/> of the generation.</param>
     public static long FirstEpoch(Epoch promised, long generation) => Math.Max(promised.Number + EpochGap, generation * EpochGap);
+
+    /// <summary>
+    /// Whether the excluded voters may stay on. A damaged replica never votes again, so they cannot form the old
+    /// majority. The new generation must be disarmed, or it would fence them.
+    /// </summary>
+    public static bool ExcludesOnlyDamaged(
+        ImmutableSortedSet<NodeName> excluded, ImmutableSortedSet<NodeName> damaged, bool disarms) =>
+        disarms && excluded.IsSubsetOf(damaged);
 }

@@ -85,6 +85,7 @@ internal static class ClusterStateMachine
             NoteData c => c.Apply(state),
             NoteDisks c => c.Apply(state, entry),
             NoteSavedMemory c => c.Apply(state),
+            StartOnNode c => c.Apply(state),
             MarkPausedSource c => AuditTransitions.Apply(state, c),
             NoteDeparture c => AuditTransitions.Apply(state, c),
             NoteCopy c => AuditTransitions.Apply(state, entry, c),

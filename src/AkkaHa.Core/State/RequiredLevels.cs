@@ -15,6 +15,8 @@ internal static class RequiredLevels
     public static FeatureLevel Of(LogCommand command) => command switch
     {
         SetFreezeTerms { Terms: { Overrun.Ticks: > 0 } or { Spared.IsEmpty: false } } => FeatureLevel.Release07,
+        NoteData { Data: { NeededMemoryMib: not null } or { RanAt: not null } } => FeatureLevel.Release07,
+        StartOnNode or ParkResource { RetryAt: not null } => FeatureLevel.Release07,
         NoteDisks or NoteSavedMemory or ReleaseGuest { WasDoubted: true } => FeatureLevel.Release06,
 
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing;
 
@@ -66,9 +67,7 @@ public abstract class PowerFenceDevice(FenceDeviceContext context) : IFenceDevic
         try
         {
             // A subclass may block or ignore its token. Neither may hold up the next fence level.
-            await Task.Factory
-                .StartNew(() => call(token), token, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .Unwrap().WaitAsync(token).ConfigureAwait(false);
+            await BlockingThreads.RunAsync(() => call(token)).Unwrap().WaitAsync(token).ConfigureAwait(false);
             return null;
         }
         catch (Exception e) when (e is not OutOfMemoryException)

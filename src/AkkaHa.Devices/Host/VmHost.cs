@@ -305,4 +305,7 @@ internal sealed class VmHost
         exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _outgoing.ByHand.Contains(id)
             ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
             : exit;
+
+    /// <inheritdoc cref="DiskOwnership.ReleaseAsync" />
+    internal Task ReleaseDisksAsync(VmDefinition guest) => _records?.ReleaseAsync(guest) ?? Task.CompletedTask;
 }

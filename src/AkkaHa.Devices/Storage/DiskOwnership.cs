@@ -61,6 +61,15 @@ internal sealed class DiskOwnership(
     /// <summary>Breaks the old owner's locks once a start has taken the records; null leaves that to Ceph.</summary>
     public StaleRbdLocks? StaleLocks { get; init; }
 
+    /// <summary>Gives up this cluster's claims on the disks of a guest that it no longer manages.</summary>
+    /// <exception cref="IOException">A storage or a record cannot be read.</exception>
+    /// <exception cref="TimeoutException">A storage does not answer.</exception>
+    public Task ReleaseAsync(VmDefinition guest) => Task.WhenAll(
+        from disk in guest.Disks
+        let records = _records.GetValueOrDefault(disk.Storage)
+        where records is not null && _cluster.Value != Guid.Empty
+        select records.ReleaseAsync(guest.Id, disk, _cluster.Value));
+
     private static ImmutableSortedDictionary<string, OwnershipFile> Records(
         ImmutableList<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
     {

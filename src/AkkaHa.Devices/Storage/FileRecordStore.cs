@@ -66,6 +66,14 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
         return true;
     }
 
+    public IEnumerable<string> Names()
+    {
+        var records = Path.Combine(storage.Path, ".akkaha");
+        return Directory.Exists(records)
+            ? Directory.GetFiles(records, "*.owner").Select(path => Path.GetFileNameWithoutExtension(path))
+            : [];
+    }
+
     public void Delete(string name) => BestEffort.Delete(PathOf(name));
 
     // The mount decides, and not the configured type: 'setup' defines every share as a directory.

@@ -28,4 +28,7 @@ internal interface IRecordStore
 
     /// <summary>Deletes a record that no other process uses.</summary>
     void Delete(string name);
+
+    /// <summary>The names of its records; empty if it cannot list them.</summary>
+    IEnumerable<string> Names() => [];
 }

@@ -136,6 +136,40 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
                 found);
     }
 
+    /// <summary>Gives up a cluster's claim on a removed guest's disk. The record still names that guest.</summary>
+    /// <exception cref="IOException">The storage or a record cannot be read.</exception>
+    /// <exception cref="TimeoutException">The storage does not answer.</exception>
+    public Task ReleaseAsync(ResourceId id, VmDisk disk, Guid cluster) => RunAsync(
+        () => NamesOf(disk).Count(name => Release(name, found => found.Cluster == cluster && found.Guest == id)),
+        _updateTimeout,
+        CancellationToken.None);
+
+    /// <summary>The disks that any cluster claims. Only a storage with files can list them.</summary>
+    /// <exception cref="IOException">The storage or a record cannot be read.</exception>
+    /// <exception cref="TimeoutException">The storage does not answer.</exception>
+    public Task<List<OwnershipRecord>> ClaimsAsync() => RunAsync(
+        () => _store.Names().Select(Read).OfType<OwnershipRecord>()
+            .Where(record => record.Disk is not null && record.Cluster != Guid.Empty).ToList(),
+        _readTimeout,
+        CancellationToken.None);
+
+    /// <summary>Gives up the claims of clusters that no longer exist.</summary>
+    /// <exception cref="IOException">The storage or a record cannot be read.</exception>
+    /// <exception cref="TimeoutException">The storage does not answer.</exception>
+    public Task ReleaseAllAsync(IReadOnlySet<Guid> clusters) => RunAsync(
+        () => _store.Names().Count(name => Release(name, found => clusters.Contains(found.Cluster))),
+        TimeSpan.FromMinutes(1),
+        CancellationToken.None);
+
+    // Another cluster's tokens may be lower than any of this one's.
+    private bool Release(string name, Predicate<OwnershipRecord> isDue)
+    {
+        string? Released(string? text) => Parse(name, text) is { } found && isDue(found)
+            ? (found with { Cluster = Guid.Empty, Token = Token.None }).ToText()
+            : null;
+        return Released(_store.Read(name)) is not null && _store.TryUpdate(name, Released);
+    }
+
     private async Task<OwnershipOutcome> TakeAsync(
         ResourceId id, OwnershipRecord wanted, Func<string> name,
         Func<string, OwnershipRecord, OwnershipOutcome?> refuse, CancellationToken cancellationToken)

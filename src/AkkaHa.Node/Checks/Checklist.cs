@@ -41,6 +41,11 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             new("Time synchronization",
                 HostClock.IsSynchronized ? null : "this host's clock is not synchronized; logs and certificates need that",
                 "Install chrony, then run: chronyc tracking"),
+            new("Alert channel",
+                settings.Alerts is { Mail: null, WebHook: null, Command.IsEmpty: true }
+                    ? "none is configured, so nobody is told of a failure"
+                    : null,
+                "Set akkaha.alerts.mail, web-hook or command with 'akkaha config edit', then run: akkaha alerts test"),
             new("Backup of the cluster state", BackupProblem(), "Run nightly, and copy off-host: akkaha state backup /backup/"),
             DrillCheck.Judge(drills, time.GetUtcNow()),
         ]);
@@ -57,7 +62,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             settings.Watchdog.Device is not null
                 ? null
                 : "none is configured, so failover needs an operator if the fence device fails",
-            "Set akkaha.watchdog.device = /dev/watchdog, and restart the daemon. It loads the board's driver"),
+            $"Set akkaha.watchdog.device = /dev/watchdog{WatchdogTimes()}, and restart the daemon. It loads the "
+            + "board's driver"),
         VirtualizationCheck.Judge(settings.DefaultDriver, settings.Accelerator, HostFacts.HasKvm),
         new("Dedicated storage network",
             StorageNetworkProblem(),
@@ -66,6 +72,18 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             await UpsProblemAsync().ConfigureAwait(false),
             "Install nut, and let it run /usr/lib/akkaha/nut-shutdown: /usr/share/doc/akkaha/power.md"),
     ];
+
+    // A cluster that came from 0.5.0 derives times that are too short for a watchdog.
+    private string WatchdogTimes()
+    {
+        var usual = settings.Timing with { IsFreezeToleranceAuto = true };
+        var timeout = TimeBudget.WatchdogTimeout(usual);
+        var isPatient = settings.Timing.FreezeTolerance >= timeout - TimeSpan.FromSeconds(1);
+        return settings.Timing.IsFreezeToleranceAuto || isPatient
+            ? ""
+            : FormattableString.Invariant(
+                $" with akkaha.watchdog.timeout = {timeout.TotalSeconds}s and akkaha.lease.node-ttl = 13s");
+    }
 
     private string? StorageNetworkProblem() =>
         !NetworkMount.All().Any(mount => mount.Server.Length > 0)

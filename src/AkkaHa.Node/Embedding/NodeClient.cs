@@ -101,7 +101,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop) =>
         SubmitAsync(
-            () => Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true },
+            () => Moving(id, move, MoveKind.Migrate) with { IsLiveOnly = true },
             move.Force,
             move.AllowDowntime,
             stop);
@@ -309,7 +309,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     }
 
     private static MoveResource Moving(string id, Move move, MoveKind kind) =>
-        new(ResourceId.Parse(id), new NodeName(move.Target), kind, "an operator asked for it");
+        new(ResourceId.Parse(id), new NodeName(move.Target), kind, "an operator asked for it")
+        {
+            IsForced = move.Force,
+        };
 
     private static ResourceGroup GroupOf(string name, Group group) =>
         new(new GroupName(name), group.Nodes.ToImmutableSortedDictionary(n => new NodeName(n.Key), n => n.Value))

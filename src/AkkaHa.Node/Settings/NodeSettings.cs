@@ -192,6 +192,9 @@ internal sealed record NodeSettings
     /// <summary>Memory for guests in MiB.</summary>
     public required int GuestMemoryMib { get; init; }
 
+    /// <summary>Whether <see cref="GuestMemoryMib"/> follows from the host, and so is no operator's limit.</summary>
+    internal bool IsGuestMemoryAuto { get; init; }
+
     /// <summary>CPUs for guests; 0 for no limit.</summary>
     public required int GuestCpus { get; init; }
 

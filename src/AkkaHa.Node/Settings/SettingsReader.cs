@@ -84,6 +84,7 @@ internal static class SettingsReader
             Maintenance = MaintenanceSettingsReader.Read(root.Child("maintenance")),
             Rehearsal = RehearsalSettingsReader.Read(root.Child("rehearsal")),
             GuestMemoryMib = GuestMemoryMib(host),
+            IsGuestMemoryAuto = host.Text("guest-memory") == "auto",
             Hypervisor = hypervisor,
             Plugins = plugins,
             Storages = StorageSettingsReader.Storages(root, [.. nodes.Keys]),

@@ -1,4 +1,6 @@
 using System.Net;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Node.Settings;
 
@@ -19,4 +21,23 @@ internal static class TlsRequirement
         IPAddress.TryParse(host, out var address)
             ? IPAddress.IsLoopback(address)
             : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The problem of a node that lets outsiders control the cluster.</summary>
+    public static IEnumerable<Problem> ProblemsOf(NodeSettings settings)
+    {
+        // A lab's machine has a boot id of its own, and an address that only its host reaches.
+        if (IsLoopback(settings.Self.Host) || settings.BootIdFile != HostFacts.KernelBootIdFile)
+            return [];
+        var text = settings.Tls switch
+        {
+            null => $"{settings.Node} has no TLS, so anyone who reaches its port controls the cluster. Create "
+                + "certificates with 'akkaha certificate'",
+            { Authority: null } => $"{settings.Node} has akkaha.tls.authority = system, so any certificate that this "
+                + "host trusts controls the cluster. Set it to the file of the cluster's own authority",
+            _ => null,
+        };
+        return text is null
+            ? []
+            : [new(ProblemKinds.OpenToOutsiders, settings.Node.Value, text) { Node = settings.Node }];
+    }
 }

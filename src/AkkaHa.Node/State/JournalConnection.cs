@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.State;
@@ -19,8 +20,6 @@ internal sealed class JournalConnection(
     string connectionString, SemaphoreSlim access, Action<SqliteConnection>? onCommit)
     : SqliteConnection(connectionString)
 {
-    private static readonly ThreadLocal<bool> IsDiskThread = new();
-
     private bool _hasAccess;
 
     public override void Open()
@@ -73,21 +72,9 @@ internal sealed class JournalConnection(
         return true;
     });
 
-    private static async Task<T> OnDiskThread<T>(Func<T> call)
-    {
+    private static async Task<T> OnDiskThread<T>(Func<T> call) =>
         // Continuations run inline, so one thread usually serves a whole transaction.
-        if (IsDiskThread.Value)
-            return call();
-        return await Task.Factory.StartNew(
-            () =>
-            {
-                IsDiskThread.Value = true;
-                return call();
-            },
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default).ConfigureAwait(false);
-    }
+        BlockingThreads.IsCurrent ? call() : await BlockingThreads.RunAsync(call).ConfigureAwait(false);
 
     private sealed class AsyncCommand : SqliteCommand
     {

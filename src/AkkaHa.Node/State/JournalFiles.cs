@@ -2,6 +2,7 @@ using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Protocol;
 using AkkaHa.Protocol.Wire;
 using Microsoft.Data.Sqlite;
@@ -68,9 +69,7 @@ internal sealed class JournalFiles(string file, Action<string> warn) : IJournalF
         await Access.WaitAsync().ConfigureAwait(false);
         try
         {
-            return await Task.Factory
-                .StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .ConfigureAwait(false);
+            return await BlockingThreads.RunAsync(work).ConfigureAwait(false);
         }
         finally
         {

@@ -71,7 +71,14 @@ internal sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStat
 /// <param name="IsHeard">Whether it is reachable from the answering node.</param>
 /// <param name="IsArbiter">Whether it only votes.</param>
 /// <param name="Replica">Its replica's status, as seen by the CRM; empty if no CRM answers.</param>
-internal sealed record VoterStatus(NodeName Node, bool IsHeard, bool IsArbiter, string Replica);
+internal sealed record VoterStatus(NodeName Node, bool IsHeard, bool IsArbiter, string Replica)
+{
+    /// <summary>Whether it has told a node without quorum that its journal is damaged.</summary>
+    public bool IsDamaged { get; init; }
+
+    /// <summary>Whether it answers a node without quorum, and can vote.</summary>
+    public bool IsIntact { get; init; }
+}
 
 /// <summary>The status of votes, replicas and the resolver, as seen by one node.</summary>
 internal sealed record QuorumStatus

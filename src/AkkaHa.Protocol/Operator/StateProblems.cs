@@ -36,9 +36,10 @@ internal static class StateProblems
         if (state is null)
         {
             return node.Condition != "quarantined" ? null
-                : new(ProblemKinds.NodeQuarantined, node.Name.Value, $"{node.Name} is quarantined, and gets no guests")
+                : new(ProblemKinds.NodeQuarantined, node.Name.Value,
+                    $"{node.Name} is quarantined, and gets only guests that no other node can run")
                 {
-                    Remedy = new($"akkaha node release {node.Name}", "end its quarantine once it is healthy"),
+                    Remedy = new($"akkaha node release {node.Name}", "end its quarantine before an hour has passed"),
                 };
         }
 

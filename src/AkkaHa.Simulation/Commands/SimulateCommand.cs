@@ -189,6 +189,7 @@ internal static class SimulateCommand
             HasReplicas = true,
             HasQuietDays = true,
             HasGapDays = true,
+            HasUnattendedDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

@@ -15,4 +15,16 @@ internal sealed class SimulatedLoadMeter(Machine machine) : ILoadMeter
         var scanned = all.RemoveRange(all.Keys.Where(id => guests.All(guest => guest.Id != id)));
         return Task.FromResult<NodeLoad?>(new(machine.Name, new Usage(4, 16_384), used, scanned));
     }
+
+    public Task<MemoryUse?> MeasureMemoryAsync(IReadOnlyList<RunningGuest> guests)
+    {
+        var world = machine.World.Settings;
+        if (!world.MeasuresMemory)
+            return Task.FromResult<MemoryUse?>(null);
+        var all = machine.Guests.Values.ToImmutableSortedDictionary(
+            guest => guest.Id, guest => world.UsedMemoryMib(guest.Id, guest.Definition.MemoryMib));
+        var available = world.MemoryOf.GetValueOrDefault(machine.Name, world.MemoryMib) - all.Values.Sum();
+        var scanned = all.RemoveRange(all.Keys.Where(id => guests.All(guest => guest.Id != id)));
+        return Task.FromResult<MemoryUse?>(new(Math.Max(available, 0), scanned) { AllowsOvercommit = true });
+    }
 }

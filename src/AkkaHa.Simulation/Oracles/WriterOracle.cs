@@ -33,8 +33,9 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         _lastNodes[id] = node;
         var memory = board.State.Resources.Values
             .Where(each => each.Id == id || each.Owner?.Node == node || world.Machine(node).Guests.ContainsKey(each.Id))
-            .Sum(each => each.Definition.MemoryMib);
-        if (isInPlace && !board.State.Options.AdmissionControl && memory > MemoryOf(node))
+            .Sum(each => world.Settings.UsedMemoryMib(each.Id, each.Definition.MemoryMib));
+        var isExempt = !world.Settings.MeasuresMemory || board.State.Resources[id].Data.NeededMemoryMib is null;
+        if (isInPlace && isExempt && !board.State.Options.AdmissionControl && memory > MemoryOf(node))
             _inPlaceWithoutRoom.Add((id, node));
     }
 
@@ -78,7 +79,7 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         // The memory of a guest that was killed counts as free, however long the kernel takes to release it.
         var memory = machine.Guests.Values.Where(g => g is { IsExiting: false, IsKilled: false })
             .Where(g => !IsUndiscovered(g) && !_inPlaceWithoutRoom.Contains((g.Id, machine.Name)))
-            .Sum(g => g.Definition.MemoryMib);
+            .Sum(g => world.Settings.UsedMemoryMib(g.Id, g.Definition.MemoryMib));
         var offered = MemoryOf(machine.Name);
         if (memory > offered && !IsUndiscovered(guest))
         {

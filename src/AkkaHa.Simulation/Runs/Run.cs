@@ -26,7 +26,10 @@ public sealed class Run
     /// <summary>
     /// The time from healing until everything must run. It covers boots, the rejoin grace and retry backoff.
     /// </summary>
-    private static readonly TimeSpan LivenessBound = TimeSpan.FromSeconds(240);
+    private static readonly TimeSpan AttendedBound = TimeSpan.FromSeconds(240);
+
+    // Longer than the first pause of a guest that is held back.
+    private static readonly TimeSpan UnattendedBound = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan FirstAdd = TimeSpan.FromSeconds(10);
 
@@ -73,6 +76,7 @@ public sealed class Run
                 ChecksStandbys = plan.ChecksStandbys,
                 ChecksJournals = plan.ChecksJournals,
                 MeasuresLoad = plan.Operator.Any(step => step.Verb == "rebalance"),
+                MeasuresMemory = plan.IsUnattended,
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 HasSlowGuests = plan.HasSlowGuests,
@@ -89,7 +93,7 @@ public sealed class Run
                 HasManualTools = plan.HasManualTools,
                 ClockDrift = plan.DriftPercent / 100,
                 EntriesPerMessage = plan.EntriesPerMessage,
-                RepairAfter = TimeSpan.FromSeconds(plan.RepairSeconds),
+                RepairAfter = plan.IsUnattended ? null : TimeSpan.FromSeconds(plan.RepairSeconds),
                 ActorLogLevel = actorLogLevel,
                 HashSteps = sink is not null,
                 Stop = stop,
@@ -111,6 +115,8 @@ public sealed class Run
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
         _config = new ConfigChanges(_world, new Chance(plan.Seed, "configuration changes"));
     }
+
+    private TimeSpan LivenessBound => _plan.IsUnattended ? UnattendedBound : AttendedBound;
 
     /// <summary>Executes a plan.</summary>
     /// <param name="plan">The plan.</param>
@@ -142,12 +148,14 @@ public sealed class Run
         if (_plan.HasReplicas && ReplicaSteps.Begin(_world, VmMemoryMib) is var container)
             SubmitUntilDone(() => new AddResource(container, RequestedState.Started), FirstAdd,
                 () => _world.Oracles.Log.Requested.ContainsKey(container.Id));
-        Supervise();
+        if (!_plan.IsUnattended)
+            Supervise();
         _world.PowerOn();
         double? settled = null;
         if (_world.RunFor(TimeSpan.FromSeconds(_plan.SafetySeconds)))
         {
-            _faults.Heal();
+            if (!_plan.IsUnattended)
+                _faults.Heal();
             _isHealed = true;
             var healed = _world.Elapsed;
             if (_world.RunUntil(IsSettled, LivenessBound))
@@ -189,6 +197,12 @@ public sealed class Run
     /// </summary>
     private bool IsSettled()
     {
+        if (_plan.IsUnattended && _world.Machines.Values.FirstOrDefault(m => !m.MainsCut && !m.IsOn) is { } off)
+        {
+            _missing = $"{off.Name} is still off.";
+            return false;
+        }
+
         var node = _chance.Of([.. _world.Machines.Keys]);
         if (_operator.Status(node) is not { IsStale: false } status)
         {

@@ -133,6 +133,9 @@ public sealed record RunPlan
     /// <summary>Whether its only faults are separate network gaps, so that no kill may be regretted.</summary>
     public bool HasOnlyGaps { get; init; }
 
+    /// <summary>Whether nobody clears an error, ends a quarantine, powers a host on or heals a fault.</summary>
+    public bool IsUnattended { get; init; }
+
     /// <summary>By how much the wall clock of each node is wrong until all is healed.</summary>
     public ImmutableArray<double> ClockSkewSeconds { get; init; } = [];
 

@@ -64,6 +64,9 @@ public sealed record SwarmOptions
     /// <summary>Whether the only faults of some runs are network gaps.</summary>
     public bool HasGapDays { get; init; }
 
+    /// <summary>Whether some runs have no operator at all.</summary>
+    public bool HasUnattendedDays { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -150,6 +153,9 @@ public static class Swarm
             return QuietDays.Draw(seed);
         if (options.HasGapDays && isUnconstrained && new Chance(seed, "has only gaps").Is(NetworkGaps.ShareOfSeeds))
             return NetworkGaps.Draw(seed);
+        var isUnattended = new Chance(seed, "is unattended").Is(UnattendedDays.ShareOfSeeds);
+        if (options.HasUnattendedDays && isUnconstrained && isUnattended)
+            return UnattendedDays.Draw(seed);
         if (options is { ShareWithZones: > 0, Faults.IsEmpty: true })
             return ZoneFaults.AddTo(Draw(seed, options with { ShareWithZones = 0 }), options.ShareWithZones);
         if (options is { HasLastFailures: true, Faults.IsEmpty: true })

@@ -43,8 +43,8 @@ public sealed partial class ScenarioRun
                 MemoryMib = scenario.NodeMemoryMib,
                 // The files define no fence device, so fencing takes as long as a proof by the self-fence bound.
                 FenceTime = TimeSpan.FromSeconds(21),
-                // Nor do they have a storage heartbeat, which a node needs in order to freeze.
-                NodeConfiguration = "lease.on-quorum-loss = stop",
+                // Nor do they have a storage heartbeat, which a node needs in order to freeze. Only a step powers one on.
+                NodeConfiguration = "lease.on-quorum-loss = stop, fencing.after-fence = off",
                 // An existing guest is added only if its disk is on a shared storage.
                 HasStorage = scenario.Steps.SelectMany(step => step)
                     .Any(command => command.StartsWith("create ", StringComparison.Ordinal)),

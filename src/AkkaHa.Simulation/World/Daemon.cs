@@ -263,7 +263,7 @@ internal sealed class Daemon
             FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
         {
-            MigratesLive = true,
+            MigratesLive = !_machine.World.Settings.StartsByCommand,
             Migration = settings.Hypervisor.Migration,
             MigrationDeadline = MigrationDeadline,
             SystemUuid = _machine.SystemUuid,
@@ -275,7 +275,9 @@ internal sealed class Daemon
             HostJobs = _machine.Jobs,
             ShutdownHost = _machine.ShutdownHost,
             Rehearsals = _machine.Rehearsals,
-            LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
+            LoadMeter = _machine.World.Settings is { MeasuresLoad: true } or { MeasuresMemory: true }
+                ? new SimulatedLoadMeter(_machine)
+                : null,
             Alert = _alerts ??= new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,
             NfsLocks = world.Nfs?.LocksOf(_machine, _devices),

@@ -95,6 +95,13 @@ internal sealed record WorldSettings
     /// <summary>The nodes that a power device can switch off; all if null.</summary>
     public ImmutableSortedSet<NodeName>? Fenceable { get; init; }
 
+    /// <summary>Whether guests use only part of their memory, and the nodes measure that.</summary>
+    public bool MeasuresMemory { get; init; }
+
+    /// <summary>The memory that a guest takes from its machine. Every fourth one uses all that it has.</summary>
+    public int UsedMemoryMib(ResourceId guest, int configuredMib) =>
+        MeasuresMemory && guest.Number % 4 != 0 ? configuredMib / 4 : configuredMib;
+
     /// <summary>Overrides <see cref="MemoryMib"/> for single machines.</summary>
     public ImmutableSortedDictionary<NodeName, int> MemoryOf { get; init; } = ImmutableSortedDictionary<NodeName, int>.Empty;
 

@@ -126,6 +126,28 @@ public sealed class CommandTests(Chromium chromium) : IClassFixture<Chromium>
     }
 
     [BrowserFact]
+    public async Task A_waiting_guest_is_started_anyway_after_the_page_has_said_what_that_accepts()
+    {
+        var status = Cluster with { Resources = [new(ResourceId.Vm(100), "web0", "started", "recovery", null, "")] };
+        await using var api = await Serve(message => message switch
+        {
+            StatusRequest => status,
+            Submit { Command: MoveResource { IsForced: false } } =>
+                new CommandRefused("It was not started. Use --force to accept that its replica is 2 h old."),
+            _ => null,
+        });
+        await using var browser = await chromium.SignIn(api.Address, "operator");
+        await browser.Show("guest/vm:100");
+
+        await browser.Click("#start-anyway");
+        await browser.IsTold("to accept that its replica is 2 h old.");
+        await browser.Click("#notice .offer");
+
+        await browser.IsTold("requested");
+        Assert.True(api.Submitted() is [_, { Command: MoveResource { Kind: MoveKind.Relocate, IsForced: true } }]);
+    }
+
+    [BrowserFact]
     public async Task A_dialog_returns_the_focus_to_its_opener_and_Enter_confirms_a_typed_word()
     {
         var status = Cluster;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using AkkaHa.Cli.Assess.Hosts;
 using AkkaHa.Cli.Assess.Managers;
 using AkkaHa.Cli.Assess.Output;
 using AkkaHa.Core.Model;
@@ -115,6 +117,22 @@ public sealed class StockProxmoxTests
         Assert.Equal([Fate.Returns, Fate.AtRisk], site.Assess().Failures[0].Guests.Select(guest => guest.Fate));
     }
 
+    [Theory]
+    [InlineData(500, "Returns")]
+    [InlineData(7000, "AtRisk")]
+    public void A_guest_that_uses_little_memory_returns_with_overcommit(int usedMib, string fate)
+    {
+        var site = Cluster(2, Device).Guest("h1", 101, memoryMib: 7500)
+            .Finds("h1", 101, (checks, id) => Measured(checks, new(100, None.Add(id, usedMib))))
+            .Finds("h2", 101, (checks, _) => Measured(checks, new(5000, None) { AllowsOvercommit = true }));
+
+        var guest = site.FateOf(1);
+
+        Assert.Equal((fate, true), ($"{guest.Fate}", guest.Overcommits));
+        Assert.Equal(guest.Fate == Fate.Returns ? "h2" : null, guest.TargetWithAkkaHa);
+        Assert.False(site.FateOf().Overcommits);
+    }
+
     [Fact]
     public void An_unreachable_host_is_reported_and_the_rest_is_assessed()
     {
@@ -147,6 +165,11 @@ public sealed class StockProxmoxTests
     [Fact]
     public void A_cluster_that_AkkaHa_manages_is_refused() =>
         Assert.Throws<OperatorException>(() => Cluster().Text("taken-over", "").Assess());
+
+    private static ImmutableSortedDictionary<ResourceId, int> None => ImmutableSortedDictionary<ResourceId, int>.Empty;
+
+    private static HostChecks Measured(HostChecks checks, MemoryUse use) =>
+        checks with { Report = checks.Report with { Standby = checks.Report.Standby with { Memory = use } } };
 
     private static void AssertFate(Fate fate, string problem, Site site)
     {

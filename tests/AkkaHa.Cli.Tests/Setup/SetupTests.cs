@@ -1,6 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Setup;
+using AkkaHa.Devices.Events;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
@@ -116,6 +118,21 @@ public sealed class SetupTests : IDisposable
         Assert.Equal(
             [failover, "up to 10 s", "up to 35 s", "up to 24 h"],
             FailureOutlook.Rows(node).Select(row => row[^1]));
+    }
+
+    [Fact]
+    public async Task Without_an_answer_softdog_is_armed_and_root_is_mailed_if_the_host_can()
+    {
+        var folder = Path.Combine(_scratch.Folder, "new");
+
+        var made = await Akkaha.Run(
+            _scratch.Folder, "setup", "--folder", folder, "--name", "a", "--nodes", "a=127.98.7.1",
+            "--hypervisor", "qemu");
+
+        Assert.True(made.ExitCode == 0, made.Error);
+        var node = SettingsReader.ReadFile(Path.Combine(folder, "node.conf"));
+        Assert.True(node.Watchdog is { Device: "/dev/watchdog", ProvesWithSoftdog: false });
+        Assert.Equal(ToolPath.Find(AlertMail.Sendmail) is not null, node.Alerts?.Mail is not null);
     }
 
     [Fact]

@@ -33,6 +33,27 @@ public sealed class OwnershipTests : IDisposable
         Assert.Equal(OwnershipVerdict.Taken, (await Records().TakeAsync(Id, Record(6, "pve2"))).Verdict);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Another_cluster_can_take_a_disk_once_it_is_released(bool isByOwner)
+    {
+        var (old, next) = (Guid.NewGuid(), Guid.NewGuid());
+        var disk = new VmDisk(_folder.Write("101.raw", ""));
+        await Records().TakeDiskAsync(Id, disk, Record(900, "pve1") with { Cluster = old }, _ => false);
+        async Task<OwnershipVerdict> TakeAsync() =>
+            (await Records().TakeDiskAsync(Id, disk, Record(5, "pve2") with { Cluster = next }, _ => false)).Verdict;
+        await Records().ReleaseAsync(Id, disk, next);
+        Assert.Equal(OwnershipVerdict.Newer, await TakeAsync());
+        Assert.All(await Records().ClaimsAsync(), claim => Assert.Equal((old, disk.Path), (claim.Cluster, claim.Disk)));
+
+        var records = Records();
+        await (isByOwner ? records.ReleaseAsync(Id, disk, old) : records.ReleaseAllAsync(new HashSet<Guid> { old }));
+
+        Assert.Empty(await Records().ClaimsAsync());
+        Assert.Equal(OwnershipVerdict.Taken, await TakeAsync());
+    }
+
     [Fact]
     public async Task The_newest_of_many_concurrent_records_wins_in_any_order()
     {

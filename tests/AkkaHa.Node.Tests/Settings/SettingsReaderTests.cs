@@ -326,7 +326,8 @@ public sealed class SettingsReaderTests : IDisposable
     [Fact]
     public void Power_on_after_fencing_is_set_globally_or_per_node()
     {
-        Assert.Empty(Read(Good).SwitchedOnAgain);
+        Assert.Contains(new NodeName("pve1"), Read(Good).SwitchedOnAgain);
+        Assert.Empty(Read(Good + "\nakkaha.fencing.after-fence = off").SwitchedOnAgain);
         var settings = Read(Good + "\nakkaha { fencing { after-fence = on, devices.bmc1 { delay = 1s, random-delay = 3s } }, nodes.pve1.after-fence = off }");
         Assert.DoesNotContain(new NodeName("pve1"), settings.SwitchedOnAgain);
         Assert.Contains(new NodeName("pve2"), settings.SwitchedOnAgain);

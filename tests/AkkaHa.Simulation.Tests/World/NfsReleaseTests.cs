@@ -126,7 +126,7 @@ public sealed class NfsReleaseTests
         return cluster;
     }
 
-    private static OneGuestCluster Start(string settings = "") =>
+    private static OneGuestCluster Start(string settings = "fencing.after-fence = off") =>
         new(hasBmcs: true, shape: world => world with { HasNfs = true, NodeConfiguration = settings });
 
     private static void LoseFirstRelease(OneGuestCluster cluster)

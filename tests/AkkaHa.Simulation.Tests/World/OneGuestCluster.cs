@@ -50,6 +50,10 @@ internal sealed class OneGuestCluster
     public static WorldSettings WithoutFreeze(WorldSettings settings) =>
         settings with { NodeConfiguration = $"{settings.NodeConfiguration}\nlease.on-quorum-loss = stop" };
 
+    /// <summary>For a test that decides when a fenced host returns.</summary>
+    public static WorldSettings LeavingFencedOff(WorldSettings settings) =>
+        settings with { NodeConfiguration = $"{settings.NodeConfiguration}\nfencing.after-fence = off" };
+
     public void CutOff(NodeName node) => LinksOf(node).ForEach(link => World.Links.Cut(link.From, link.To));
 
     public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Restore(link.From, link.To));

@@ -16,7 +16,7 @@ public sealed class OutageTests
 {
     private Func<WorldSettings, WorldSettings> _shape = world => world with { HasBmcs = true };
 
-    private ScriptedCluster Cluster => field ??= new(shape: _shape);
+    private ScriptedCluster Cluster => field ??= new(shape: world => OneGuestCluster.LeavingFencedOff(_shape(world)));
 
     private List<StoredEvent> Alerts => Cluster.World.Oracles.Availability.Alerts;
 

@@ -95,7 +95,7 @@ public sealed class PausedSourceTests
 
     private static OneGuestCluster LeavePaused(bool isDisarmed, bool hasBmcs = true)
     {
-        var cluster = new OneGuestCluster(hasBmcs);
+        var cluster = new OneGuestCluster(hasBmcs, shape: OneGuestCluster.LeavingFencedOff);
         if (isDisarmed)
             cluster.Client.Submit(cluster.Other, new SetArmed(false, "somebody moves guests"));
         (cluster.Guest.State, cluster.Guest.IsLeftPaused) = (RunState.Paused, true);

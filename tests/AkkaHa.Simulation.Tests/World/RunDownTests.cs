@@ -26,7 +26,8 @@ public sealed class RunDownTests
 
     private static void AssertRecovers(int exchangedCords, bool hasBmcs)
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasPdus = true, ArePdusFirst = true });
+        var world = new SimulatedWorld(OneGuestCluster.LeavingFencedOff(
+            new() { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasPdus = true, ArePdusFirst = true }));
         var (client, faults) = (new OperatorClient(world), new FaultInjector(world));
         var (other, lost) = (world.Machine(_nodes[3]), world.Machine(_nodes[4]));
         other.RunDown = lost.RunDown = TimeSpan.FromSeconds(2.9);

@@ -34,7 +34,7 @@ public sealed class SuspectTests
         Assert.Equal(Reasons.Blocked, Verdict().Objection?.Reason);
         KillCarrier();
 
-        Cluster.Run(2 * Suspicion.Window.TotalSeconds);
+        Cluster.Run(1.5 * Suspicion.Window.TotalSeconds);
         Assert.Equal([2, 3], Cluster.Running);
         Assert.Contains("akkaha clear vm:1", Assert.Single(Cluster.Problems).Text, StringComparison.Ordinal);
 

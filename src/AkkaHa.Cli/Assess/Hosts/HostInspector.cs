@@ -90,6 +90,12 @@ internal sealed class HostInspector(ProxmoxHost proxmox, IToolRunner tools, Time
         var findings = (await reader.CheckAsync(all).ConfigureAwait(false)).ToImmutableSortedDictionary();
         var certain = findings.RemoveRange(findings.Keys.Where(reader.IsInDoubt));
         var disks = await FingerprintsAsync(request.Guests, request.Storages).ConfigureAwait(false);
+        var running =
+            from guest in all
+            where guest.Driver!.Source == node
+            let process = reader.ProcessOf(guest)
+            where process is not null
+            select (guest.Id, process.Value);
         var none = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
         var report = ClusterModel.EmptyReport(node) with
         {
@@ -98,6 +104,8 @@ internal sealed class HostInspector(ProxmoxHost proxmox, IToolRunner tools, Time
             Standby = StandbyStatus.None with
             {
                 Doubts = findings.RemoveRange(certain.Keys),
+                Lacks = reader.Lacks,
+                Memory = new MemoryMeter().Measure(running) is { } use ? use with { AllowsOvercommit = true } : null,
                 Supplies = reader.Supplies(all.FindAll(guest => guest.Driver!.Source == node))
                     .ToImmutableSortedDictionary(StringComparer.Ordinal),
             },

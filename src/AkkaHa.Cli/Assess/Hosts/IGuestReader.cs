@@ -20,4 +20,7 @@ internal interface IGuestReader : IDriverReports
 
     /// <summary>The guests that this host could not start, each with the reason.</summary>
     Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(List<ResourceDefinition> guests);
+
+    /// <summary>The process of a guest that runs on this host.</summary>
+    int? ProcessOf(ResourceDefinition guest);
 }

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
@@ -47,6 +48,9 @@ internal sealed class LibvirtReader : IGuestReader
     public IDiskSources Sources => _store;
 
     public IReadOnlyDictionary<ResourceId, string> Untried => _check.Untried!;
+
+    public int? ProcessOf(ResourceDefinition guest) =>
+        HostInventory.Qemus().FirstOrDefault(process => process.CommandLine.Uuid == guest.Uuid)?.Id;
 
     public async Task<(List<SurveyedGuest>, List<SharedStorage>)> FindAsync(List<string> problems)
     {

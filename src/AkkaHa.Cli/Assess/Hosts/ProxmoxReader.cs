@@ -4,6 +4,7 @@ using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Cli.Assess.Hosts;
 
@@ -13,6 +14,12 @@ internal sealed class ProxmoxReader(NodeName node, ProxmoxCluster cluster) : IGu
     private readonly ProxmoxReadiness _readiness = new(cluster);
 
     public string Driver => DriverDefinition.Proxmox;
+
+    public IDiskSources Sources => new BindSources(cluster);
+
+    public ImmutableSortedDictionary<ResourceId, string> Lacks => _readiness.Lacks;
+
+    public int? ProcessOf(ResourceDefinition guest) => new ProxmoxProcesses(cluster.Host).Find(guest.Id)?.Id;
 
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
 

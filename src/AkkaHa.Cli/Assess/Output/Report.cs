@@ -45,6 +45,9 @@ internal sealed record GuestFate(string Name, string Host, Fate Fate, string? Ta
     /// <summary>Whether it would lose the writes since its last replication.</summary>
     public bool FromReplica { get; init; }
 
+    /// <summary>Whether its target would have guests with more configured memory than it has.</summary>
+    public bool Overcommits { get; init; }
+
     /// <summary>Where AkkaHa would restart it; null if it would not be protected.</summary>
     public string? TargetWithAkkaHa { get; init; }
 }

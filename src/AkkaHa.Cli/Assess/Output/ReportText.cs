@@ -70,6 +70,7 @@ internal static class ReportText
     private static string Where(GuestFate guest) => guest.Fate switch
     {
         Fate.Returns when guest.FromReplica => $"on {guest.Target}, from a replica",
+        Fate.Returns when guest.Overcommits => $"on {guest.Target}, with overcommit",
         Fate.Returns => $"on {guest.Target}",
         Fate.ByHand => $"by hand, on {guest.Target}",
         Fate.AtRisk => $"AT RISK on {guest.Target}",

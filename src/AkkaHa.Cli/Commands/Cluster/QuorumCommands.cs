@@ -19,7 +19,10 @@ internal static class QuorumCommands
         Order("init", "Initialize a new cluster without waiting for all configured voters.", [], _ => InitCluster.Instance);
 
     public static Command Quorum() =>
-        new("quorum", "Show the quorum status, or recover from a lost majority.") { QuorumStatus(), Expected() };
+        new("quorum", "Show the quorum status, or recover from a lost majority.")
+        {
+            QuorumStatus(), Expected(), QuorumRepair.Create(),
+        };
 
     public static Command Voter() => new("voter", "Add, remove or replace voters, one at a time.")
     {

@@ -19,7 +19,9 @@ internal static class MoveCommands
         "migrate", "Live-migrate a guest to another node. A container is stopped and restarted instead.",
         MoveKind.Migrate);
 
-    public static Command Relocate() => Build("relocate", "Stop a guest, and start it on another node.", MoveKind.Relocate);
+    public static Command Relocate() => Build(
+        "relocate", "Stop a guest, and start it on another node. A guest that waits for a node is started there.",
+        MoveKind.Relocate);
 
     private static Command Build(string name, string description, MoveKind kind)
     {
@@ -29,10 +31,13 @@ internal static class MoveCommands
         {
             Description = "Show progress until the guest runs on the target node.",
         };
-        var force = kind == MoveKind.Relocate ? OperatorCommand.ForceOption() : new Option<bool>("--force")
+        var force = new Option<bool>("--force")
         {
-            Description = "Ignore admission control, the node's capacity limit, its quarantine and an incompatible CPU. "
-                + "Rules, storage checks and the check for other instances still apply.",
+            Description = kind == MoveKind.Relocate
+                ? "Override admission control. For a waiting guest, also accept too little memory, a broken rule, and "
+                    + "other or older data. It never overrides a missing proof."
+                : "Ignore admission control, the node's capacity limit and an incompatible CPU. "
+                    + "Rules, storage checks and the check for other instances still apply.",
         };
         var downtime = OperatorCommand.DowntimeOption();
         downtime.Description = "Restart guests that must run together with it and cannot migrate live.";
@@ -41,7 +46,7 @@ internal static class MoveCommands
             var resource = Input.Resource(parsed.GetValue(id)!);
             var move = new MoveResource(resource, Input.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
             {
-                IsForced = kind == MoveKind.Migrate && parsed.GetValue(force),
+                IsForced = parsed.GetValue(force),
                 IsLiveOnly = kind == MoveKind.Migrate,
             };
             return async (client, endpoint, stop) =>

@@ -38,6 +38,8 @@ internal static class Manager
 
     private static readonly Stage Data = new("data", (state, seen, _) => DataNotes.Decide(state, seen));
 
+    private static readonly Stage Usage = new("usage", (state, seen, _) => UsageNotes.Decide(state, seen));
+
     private static readonly Stage Shutdown = new("shutdown", ShutdownSteps.Decide);
 
     /// <summary>The stages in order. Guests that are down come before misplaced ones.</summary>
@@ -74,9 +76,11 @@ internal static class Manager
         new(
             "boot facts",
             (state, seen, _) => StorageReleases.Registrations(state, seen),
-            (state, seen, _) => PanicNotices.Withdrawals(state, seen)),
+            (state, seen, _) => PanicNotices.Withdrawals(state, seen),
+            (state, seen, _) => Quarantine.Releases(state, seen.Clock)),
         new("stopped rolling", (state, _, _) => StoppedRolling.Decide(state)),
         new("drills", DrillSteps.Decide) { IsUnchecked = true },
+        Usage,
     ];
 
     /// <summary>

@@ -159,6 +159,13 @@ internal static class Submissions
             return ([], $"{given.Describe()} is not an operator command");
         if (InputLimits.Refusal(projected, given) is { } excess)
             return ([], excess);
+        if (given is MoveResource move && ForcedStarts.Applies(projected, move))
+        {
+            var (start, why) = ForcedStarts.Decide(projected, move, seen, settings.Placement);
+            why ??= FeatureLevels.Refusal(projected, seen, start!);
+            return why is null ? ([start!], null) : ([], why);
+        }
+
         var command = given switch
         {
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),

@@ -47,7 +47,7 @@ internal sealed record AwaitedPower
         ClusterState committed, Observations seen, Func<NodeName, bool> answers, Func<NodeName, bool> isBeingRead, TimeSpan now)
     {
         bool IsDue(NodeName node) =>
-            !ReadAt.TryGetValue(node, out var last) || now - last >= Interval(committed.Nodes[node], seen);
+            !ReadAt.TryGetValue(node, out var last) || now - last >= Interval(committed, committed.Nodes[node], seen);
         ImmutableList<NodeName> due =
             [.. LostNodes.Awaited(committed, seen).Where(node => IsDue(node) && !answers(node) && !isBeingRead(node))];
         var next = due.IsEmpty
@@ -56,9 +56,9 @@ internal sealed record AwaitedPower
         return (next, due);
     }
 
-    private static TimeSpan Interval(NodeRecord node, Observations seen) =>
+    private static TimeSpan Interval(ClusterState state, NodeRecord node, Observations seen) =>
         HasFailedSuddenly(node, seen) ? PowerWatch.RepeatInterval
-        : DaemonStops.RunsWithoutDaemon(node, seen) ? StoppedPause
+        : DaemonStops.RunsWithoutDaemon(node, seen) || !LostNodes.IsUrgent(state, node, seen) ? StoppedPause
         : Pause;
 
     private static bool HasFailedSuddenly(NodeRecord node, Observations seen) =>

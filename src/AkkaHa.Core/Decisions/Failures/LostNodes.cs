@@ -40,7 +40,7 @@ internal static class LostNodes
             ? []
             : from node in state.Nodes.Values
               where !seen.Members.Contains(node.Name)
-                  && ((IsUnfenced(node, seen) && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
+                  && (IsUrgent(state, node, seen) || MayAwaitPowerOn(node))
               select node.Name;
 
     /// <summary>
@@ -114,6 +114,14 @@ internal static class LostNodes
             Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
             HoldsStrangers = true,
         };
+
+    /// <summary>Whether a guest may wait for a reading of the node's power.</summary>
+    internal static bool IsUrgent(ClusterState state, NodeRecord node, Observations seen) =>
+        (IsUnfenced(node, seen) && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node);
+
+    // Its device failed with it, as in a loss of mains. Once that reads off, the host can be powered on.
+    private static bool MayAwaitPowerOn(NodeRecord node) =>
+        node is { HostMayBeOn: true, Proof.Kind: ProofKind.Bound, Power: null };
 
     private static bool IsUnfenced(NodeRecord node, Observations seen) =>
         node is { Condition: NodeCondition.Online, Admitted: not null }

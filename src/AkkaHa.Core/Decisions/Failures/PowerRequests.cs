@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -8,6 +9,10 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>Decides which nodes are powered on or off, apart from fencing.</summary>
 internal static class PowerRequests
 {
+    private const int MostDoublings = 6;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// The open requests. A node that has since been admitted has none: it is on, and may run guests.
     /// </summary>
@@ -54,13 +59,28 @@ internal static class PowerRequests
         // operator knows when they can reach this cluster.
         foreach (var name in settings.SwitchedOnAgain.Except(state.LeftOut).Where(n => settings.Fenceable?.Contains(n) != false))
         {
-            // Skip a node that keeps failing, or that an operator has confirmed off or shut down.
-            if (state.Nodes.TryGetValue(name, out var node)
-                && node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, IsQuarantined: false }
-                && node.Proof is { Kind: ProofKind.Device or ProofKind.Bound } && node.Proof.Boot == node.Admitted
-                && !MayOutliveFence(node, settings))
+            if (state.Nodes.TryGetValue(name, out var node) && WasFenced(state, node)
+                && !MayOutliveFence(node, settings) && HasWaited(state, node, seen.Clock))
                 yield return new SwitchPower(name, On: true, "it was fenced, and akkaha.fencing.after-fence is on");
         }
+    }
+
+    // A host stays off if an operator has shut it down, has confirmed it off, or may be working on it.
+    private static bool WasFenced(ClusterState state, NodeRecord node) =>
+        node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, Maintenance: false }
+        && node.Proof is { Kind: ProofKind.Device } proof && proof.Boot == node.Admitted
+        && state.OpenDrill?.Hits(node.Name) != true;
+
+    private static bool HasWaited(ClusterState state, NodeRecord node, DateTimeOffset now)
+    {
+        if (node.Losses is not [.., var lostAt])
+            return true;
+        var repeats = Math.Min(Quarantine.RecentLosses(node, lostAt) - 2, MostDoublings);
+        // A start that comes late must ask a host that is on again, and would then wait for its boot.
+        var hasWaitingGuests = state.Resources.Values.Any(
+            guest => guest is { IsWanted: true, Owner: null, Actual: not (ActualState.Error or ActualState.Frozen) });
+        var pause = repeats > 0 ? FirstPause * (1 << (repeats - 1)) : hasWaitingGuests ? FirstPause : TimeSpan.Zero;
+        return (now - lostAt).Duration() >= pause;
     }
 
     // Powering it on lifts a fence that has only cut its storage, and its guests may still be running.

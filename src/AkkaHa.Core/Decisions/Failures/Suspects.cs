@@ -9,6 +9,10 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>Decides which failures of hosts count against their guests (<see cref="Suspicion"/>).</summary>
 internal static class Suspects
 {
+    public static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(10);
+
     /// <summary>Whether a guest may have caused the end of an online node's boot.</summary>
     /// <param name="state">The state.</param>
     /// <param name="node">The node.</param>
@@ -35,10 +39,16 @@ internal static class Suspects
             && seen.Reports.GetValueOrDefault(other.Name) is { } report && report.Session.Boot == other.Admitted;
     }
 
-    public static ParkResource HoldBack(ResourceRecord guest) => new(
-        guest.Id,
-        $"{guest.Id} is held back, because it may crash its hosts: {Row(guest)}. Read their kernel logs, then start it "
-        + $"with: akkaha clear {guest.Id}");
+    /// <summary>The hosts may have failed for another reason, so the guest is tried again, each time later.</summary>
+    public static ParkResource HoldBack(ClusterState state, ResourceRecord guest, DateTimeOffset now)
+    {
+        var pause = FirstPause * Math.Pow(4, Math.Min(guest.Suspicion!.Pauses, 5));
+        var retryAt = now + (pause < LongestPause ? pause : LongestPause);
+        var isRetried = state.FeatureLevel >= FeatureLevel.Release07;
+        var text = $"{guest.Id} is held back{(isRetried ? $" until {retryAt:u}" : "")}, because it may crash its "
+            + $"hosts: {Row(guest)}. Read their kernel logs, then start it with: akkaha clear {guest.Id}";
+        return new(guest.Id, text) { RetryAt = isRetried ? retryAt : null };
+    }
 
     /// <summary>The problem of a running guest that one more failure would hold back; null for any other.</summary>
     public static Problem? ProblemOf(ResourceRecord guest, DateTimeOffset now) =>

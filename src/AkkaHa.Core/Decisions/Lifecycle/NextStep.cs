@@ -94,11 +94,13 @@ internal static class NextStep
             ActualState.Started when answer is not null && RtoViolations.HasBecomeHealthy(resource, answer) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
-            ActualState.Recovery when resource.Suspicion is { IsHeldBack: true } => Suspects.HoldBack(resource),
+            ActualState.Recovery when resource.Suspicion is { IsHeldBack: true } =>
+                Suspects.HoldBack(state, resource, seen.Clock),
             ActualState.Recovery
                 when resource is { IsWanted: true, WaitsSince: null } && MustWait(resource.Definition) =>
                 new BeginWait(resource.Id, seen.Clock),
-            ActualState.Error when resource.RetryAt is { } due && IsDue(due, seen.Clock) => new RetryError(resource.Id, due),
+            ActualState.Error when resource.RetryAt is { } due && ErrorRetries.IsDue(resource, due, seen) =>
+                new RetryError(resource.Id, due),
             ActualState.Recovery or ActualState.Stopped or ActualState.Fence or ActualState.Frozen or ActualState.Error => null,
             ActualState.Migrating => MigrationSteps.Decide(state, resource, seen),
             _ => throw new InvariantViolation($"{resource.Id} is in the unknown state {resource.Actual}"),
@@ -152,7 +154,4 @@ internal static class NextStep
         resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };
 
     private static bool MustWait(ResourceDefinition definition) => !definition.After.IsEmpty || definition.StartDelay > TimeSpan.Zero;
-
-    /// <summary>A clock that was set back must not make a resource wait longer than the longest pause.</summary>
-    private static bool IsDue(DateTimeOffset due, DateTimeOffset clock) => due <= clock || due - clock > StartFailures.MaxRetryDelay;
 }

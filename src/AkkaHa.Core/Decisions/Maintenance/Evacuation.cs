@@ -132,7 +132,8 @@ internal static class Evacuation
     {
         if (node.Name == home || !state.Nodes.TryGetValue(home, out var back) || !ClusterState.ReturnsAfterMaintenance(resource))
             return new ForgetReturn(resource.Id);
-        if (!back.IsOnline || back.IsEvacuated || !moving.AllowsLeaving(node.Name) || round.WouldCutOff(resource, home)
+        if (back is not { IsOnline: true, IsEvacuated: false, IsQuarantined: false }
+            || !moving.AllowsLeaving(node.Name) || round.WouldCutOff(resource, home)
             || seen.DelaysMoveOf(resource.Id) || !ReturnChecks.Allow(resource, home, seen))
             return null;
         // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.

@@ -23,7 +23,7 @@ internal static class Evacuations
             : node.Maintenance ? "in maintenance"
             : node.IsQuarantined
                 ? $"quarantined after {node.Losses.Count} failures; "
-                    + $"run 'akkaha node release {node.Name}' to release it"
+                    + $"that ends an hour after the last, or with 'akkaha node release {node.Name}'"
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;

@@ -17,7 +17,7 @@ internal static class Failback
     {
         bool IsReady(ResourceRecord guest, NodeName target, PlacementRound placement) =>
             HasSettled(state.Nodes[target], seen, settings) && !placement.WouldCutOff(guest, target)
-            && ReturnChecks.Allow(guest, target, seen);
+            && !placement.IsLastResort(guest, target) && ReturnChecks.Allow(guest, target, seen);
 
         PlacementRound? round = null;
         MoveLimit? limit = null;
@@ -76,6 +76,7 @@ internal static class Failback
             from node in state.Nodes.Keys
             where IsUsable(state, node) && Sum(state, members, node) < Sum(state, members, move.Target)
             where !round.IsCutOff(members[0], node) && round.UnitRefusal(MoveChecks.Placeable(members[0]), node) is null
+            where !round.IsLastResort(members[0], node)
             orderby Sum(state, members, node)
             select $"{move.Id}: it was not moved, because failback would move it from {move.Target} to {node} at once. "
                 + $"First run: akkaha set {members[0].Id} --failback off";
@@ -87,7 +88,7 @@ internal static class Failback
     {
         if (node.Losses.IsEmpty || !seen.ReachedSince.TryGetValue(node.Name, out var since))
             return true;
-        var recent = node.Losses.Count(at => seen.Clock - at < Quarantine.Window);
+        var recent = Quarantine.RecentLosses(node, seen.Clock);
         return seen.Now - since >= settings.SettleTime * Math.Max(1, recent);
     }
 

@@ -44,7 +44,9 @@ internal static class MoveChecks
         {
             var reason = new[] { owner.Node, move.Target }.Where(node => !projected.Nodes[node].MigratesLive).Select(
                 node => $"the hypervisor on {node} does not support live migration")
-                .FirstOrDefault($"its writes to a disk with snapshot=on exist only on {owner.Node}");
+                .FirstOrDefault(MoveRefusals.IsScripted(projected, projected.Resources[move.Id])
+                    ? "its driver does not support that"
+                    : $"its writes to a disk with snapshot=on exist only on {owner.Node}");
             return $"{move.Id}: it cannot migrate live because {reason}. "
                 + $"Run 'akkaha relocate {move.Id} {move.Target}' to stop it and start it there.";
         }
@@ -52,12 +54,13 @@ internal static class MoveChecks
         if (Infeasible(projected, move, seen, settings) is not { } infeasible)
             return null;
         var isLive = MoveRefusals.KindOf(projected, move) == MoveKind.Migrate;
-        var (state, limits) = Widened(projected, move, settings);
-        var canForce = isLive && Infeasible(state, move, DriverFit.WithoutDoubts(seen), limits) is null;
+        // An operator may override these, since no rule or disk depends on them.
+        var limits = settings with { MemoryOvercommit = NoLimit, CpuOvercommit = NoLimit };
+        var canForce = isLive && Infeasible(projected, move, DriverFit.WithoutDoubts(seen), limits) is null;
         if (move.IsForced && canForce)
             return null;
         return $"{move.Id}: it cannot run on {move.Target}: {infeasible}." + (move.IsForced
-            ? " --force overrides only capacity, quarantine and the CPU check, and only for a live migration."
+            ? " --force overrides only capacity and the CPU check, and only for a live migration."
             : canForce ? " Use --force to move it anyway." : "");
     }
 
@@ -93,10 +96,4 @@ internal static class MoveChecks
             ? $"it must run together with {partner.Id}, which {state.GroupOf(partner.Definition)!.Restriction}"
             : null;
     }
-
-    // Lifts the limits that an operator may override, since no rule or disk depends on them.
-    private static (ClusterState State, PlacementSettings Settings) Widened(
-        ClusterState state, MoveResource move, PlacementSettings settings) =>
-        (state.With(state.Nodes[move.Target] with { IsQuarantined = false }),
-            settings with { MemoryOvercommit = NoLimit, CpuOvercommit = NoLimit });
 }

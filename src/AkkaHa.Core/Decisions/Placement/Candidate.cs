@@ -69,11 +69,17 @@ internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen,
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : rank.MemoryShare > 0 ? "it has the least allocated memory of the best nodes, for its size"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
-        var drawback = rank.IsDoubted ? ", though a check has failed there"
-            : rank.IsCutOff ? ", though it has no uplink there"
-            : rank.HasFailedRehearsal ? ", though its rehearsal failed there"
-            : rank.Failed > 0 ? ", though a start failed there"
-            : "";
+        var drawback = rank switch
+        {
+            { IsDoubted: true } => ", though a check has failed there",
+            { IsCutOff: true } => ", though it has no uplink there",
+            { HasFailedRehearsal: true } => ", though its rehearsal failed there",
+            { Failed: > 0 } => ", though a start failed there",
+            { IsQuarantined: true } => ", though that node is quarantined",
+            { LacksDevice: true } => ", though it lacks a device there",
+            { ReliesOnUse: true } => ", though that overcommits the node's memory",
+            _ => "",
+        };
         return preferred + where + drawback;
     }
 }

@@ -37,14 +37,22 @@ internal static class DriverFit
             return null;
         if (BindingByDisks(resource, report) is { } binding)
             return $"{resource.Id} is bound to {resource.LastNode}. {binding.TrimEnd('.')}";
+        return resource.Definition.Driver is { BoundBecause: { } reason } driver && driver.Source != node
+            && report.Drivers.Contains(driver.Name)
+                ? $"{resource.Id} is bound to {driver.Source}. {reason.TrimEnd('.')}"
+                : Inability(resource, report);
+    }
+
+    /// <summary>Why the start would fail, even if an operator accepted other data or devices.</summary>
+    public static string? Inability(ResourceRecord resource, NodeReport report)
+    {
+        var node = report.Session.Node;
         // Its first start and one in place are tried, so that a mistake in its record ends in an error.
         if (resource.Definition.Driver is not { } driver)
             return (resource.LastNode ?? node) == node ? null : report.CannotRun.GetValueOrDefault(resource.Id);
-        if (!report.Drivers.Contains(driver.Name))
-            return $"it does not have the driver {driver.Name}";
-        return driver.BoundBecause is { } reason && driver.Source != node
-            ? $"{resource.Id} is bound to {driver.Source}. {reason.TrimEnd('.')}"
-            : report.CannotRun.GetValueOrDefault(resource.Id);
+        return report.Drivers.Contains(driver.Name)
+            ? report.CannotRun.GetValueOrDefault(resource.Id)
+            : $"it does not have the driver {driver.Name}";
     }
 
     /// <summary>Why a running guest cannot migrate live to the node; null if it can, or the node has not checked yet.</summary>

@@ -13,6 +13,9 @@ internal sealed record FailoverTarget(ResourceId Id, NodeName? From, NodeName? T
     /// <summary>The expendable guests that would be shut down for it.</summary>
     public ImmutableList<ResourceId> Displaced { get; init; } = [];
 
+    /// <summary>Whether it fits on the target only by the memory that the guests really use.</summary>
+    public bool ReliesOnUse { get; init; }
+
     /// <summary>The reason for each node, if it was asked for.</summary>
     public PlacementDecision? Decision { get; init; }
 }
@@ -58,6 +61,7 @@ internal static class FailoverForecast
                 round.Reserve(guest, room.Slot.Name);
             yield return new(guest.Id, state.Resources[guest.Id].Owner?.Node, room?.Slot.Name)
             {
+                ReliesOnUse = room?.Rank.ReliesOnUse == true,
                 Displaced = room?.Yielding.ConvertAll(other => other.Id) ?? [],
                 Decision = room is null || decision is null ? decision : RoomClaims.Explained(decision, room),
             };

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -38,21 +39,28 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
 
     public long FreeMemoryMib => _memoryLimit - _memory;
 
+    /// <summary>Null if the node does not measure its memory.</summary>
+    public MeasuredRoom? Measured { get; private set; }
+
     public long FreeCpus => _cpuLimit - _cpus;
 
     public NodeClaims Claims { get; private set; } = NodeClaims.None;
 
     /// <param name="index">Its position among the slots.</param>
     /// <param name="node">The node.</param>
+    /// <param name="state">The state.</param>
     /// <param name="seen">The CRM's observations.</param>
     /// <param name="settings">The limits.</param>
     /// <param name="resources">By UUID. Until its next scan, a node reports a new one as unmanaged.</param>
     public static NodeSlot Of(
-        int index, NodeRecord node, Observations seen, PlacementSettings settings,
+        int index, NodeRecord node, ClusterState state, Observations seen, PlacementSettings settings,
         ILookup<Guid, ResourceDefinition> resources)
     {
         var report = seen.ReportOf(node);
-        var slot = new NodeSlot(index, node, report, ObstacleOf(node, report, seen), settings);
+        var slot = new NodeSlot(index, node, report, ObstacleOf(node, report, seen), settings)
+        {
+            Measured = report?.Standby.Memory is { } use ? MeasuredRoom.Of(state, node.Name, use) : null,
+        };
         if (report is null or { Standby.Supplies.IsEmpty: true, Foreign.Sized.IsEmpty: true })
             return slot;
         var added = report.Foreign.Sized.FindAll(guest => resources.Contains(guest.Uuid));
@@ -71,6 +79,21 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         _memory += times * resource.MemoryMib;
         _cpus += times * resource.Cpus;
         Claims = Claims.With(resource, times);
+        Measured = Measured?.With(resource, times);
+    }
+
+    /// <summary>Whether the guest is known to use more memory than is left, whatever the configuration says.</summary>
+    public bool WouldRunOut(ResourceRecord guest) =>
+        guest.Data.NeededMemoryMib > Measured?.FreeMib && !HasHugePages(guest);
+
+    /// <summary>Whether the memory really lasts for these guests, and no setting forbids relying on that.</summary>
+    public bool CanOvercommit(params IReadOnlyList<ResourceRecord> guests)
+    {
+        // The kernel refuses to map more than it has. A container's size is only a limit.
+        bool CanStart(ResourceRecord guest) =>
+            !HasHugePages(guest) && (guest.Id.Kind == ResourceKind.Ct || guest.Definition.MemoryMib <= node.MemoryMib);
+        return Measured is { Use.AllowsOvercommit: true } room && settings.MemoryOvercommit >= 1
+            && guests.All(CanStart) && guests.Sum(MeasuredRoom.NeedOf) <= room.FreeMib;
     }
 
     /// <summary>The <see cref="Rank.MemoryShare"/> once this much more is allocated.</summary>
@@ -86,6 +109,9 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         return copy;
     }
 
+    private static bool HasHugePages(ResourceRecord guest) =>
+        ClaimSet.Of(guest.Definition).All.Any(claim => claim.IsOfHugePages);
+
     private static Obstacle ObstacleOf(NodeRecord node, NodeReport? report, Observations seen) =>
         node.Condition == NodeCondition.Lost ? Obstacle.Lost
         : !node.IsOnline ? Obstacle.Offline
@@ -95,6 +121,5 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         : node.Maintenance ? Obstacle.Maintenance
         : node.Leaving is not null ? Obstacle.Leaving
         : node.Condemned is not null ? Obstacle.Condemned
-        : node.IsQuarantined ? Obstacle.Quarantined
         : Obstacle.None;
 }

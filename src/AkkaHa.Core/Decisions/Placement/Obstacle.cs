@@ -33,9 +33,6 @@ internal enum Obstacle
     /// <summary>A drill targets the node, and must not risk this resource.</summary>
     Drill,
 
-    /// <summary>The node failed too often and was not released yet.</summary>
-    Quarantined,
-
     /// <summary>A copy may be alive on another node.</summary>
     Copy,
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -16,12 +17,14 @@ internal sealed partial class PlacementRound
             return Obstacle.Drill;
         if (!resource.MayRun.IsEmpty && resource.Owner is null && !resource.MayStartOn(slot.Node.Admitted!.Value))
             return Obstacle.Copy;
+        if (resource.IsForcedOn(slot.Name))
+            return CheckForced(resource, slot);
         var own = CheckOwn(resource, slot, group);
         if (own != Obstacle.None)
             return own;
         if (view.Apart.Count > 0 && view.Apart.ContainsKey(slot.Index))
             return Obstacle.Apart;
-        if (!Occupies(resource, slot) && !StartsInPlace(resource, slot) && Shortage(resource, slot) is { } shortage)
+        if (!Occupies(resource, slot) && RoomObstacle(resource, slot) is { } shortage)
             return shortage;
 
         return view.UnitOn.Count > 0 && !view.UnitOn.ContainsKey(slot.Index) && !MayMoveUnit(resource, slot, view, group)
@@ -29,11 +32,40 @@ internal sealed partial class PlacementRound
             : Obstacle.None;
     }
 
-    private static Obstacle? Shortage(ResourceRecord resource, NodeSlot slot) =>
-        resource.Definition.MemoryMib > slot.FreeMemoryMib ? Obstacle.Memory
-        : resource.Definition.Cpus > slot.FreeCpus ? Obstacle.Cpus
-        : slot.Claims.ConflictOf(resource.Definition) is not null ? Obstacle.Claim
-        : null;
+    // No operator can accept these: the start would fail, or the newest disks may still be written.
+    private Obstacle CheckForced(ResourceRecord resource, NodeSlot slot) =>
+        DriverFit.Inability(resource, slot.Report!) is not null || ReplicaRefusal(resource, slot) is not null
+            ? Obstacle.Driver
+            : StorageObstacle(resource, slot.Report!);
+
+    private Obstacle? RoomObstacle(ResourceRecord resource, NodeSlot slot)
+    {
+        var isInPlace = StartsInPlace(resource, slot);
+        // A person's start would be made without AkkaHa too, and a guest that has crashed has just freed its memory.
+        var isRecovery = !isInPlace || (!resource.IsNewlyWanted && resource.FailedStarts == 0);
+        if (isRecovery && slot.WouldRunOut(resource))
+            return Obstacle.Memory;
+        return isInPlace ? null : Shortage(resource, slot);
+    }
+
+    private static Obstacle? Shortage(ResourceRecord resource, NodeSlot slot)
+    {
+        var definition = resource.Definition;
+        if (definition.MemoryMib > slot.FreeMemoryMib && !slot.CanOvercommit(resource))
+            return Obstacle.Memory;
+        if (definition.Cpus > slot.FreeCpus)
+            return Obstacle.Cpus;
+        return slot.Claims.ConflictOf(definition) switch
+        {
+            null => null,
+            { Wanted.Name: Claim.SmallPages } when slot.CanOvercommit(resource) => null,
+            _ => Obstacle.Claim,
+        };
+    }
+
+    /// <summary>Whether the guest fits there only because guests use less than their configured memory.</summary>
+    private bool ReliesOnUse(ResourceRecord resource, NodeSlot slot) =>
+        resource.Definition.MemoryMib > slot.FreeMemoryMib && resource.FailedStarts == 0 && !Occupies(resource, slot);
 
     /// <summary>
     /// Whether this is a start on the guest's last node, which needs no room because it would succeed without AkkaHa
@@ -82,6 +114,13 @@ internal sealed partial class PlacementRound
             return Obstacle.Driver;
         if (slot.Report is not { } report)
             return Obstacle.None;
+        if (StorageObstacle(resource, report) is not Obstacle.None and var storage)
+            return storage;
+        return _data.Of(resource, report) is null ? Obstacle.None : Obstacle.Data;
+    }
+
+    private static Obstacle StorageObstacle(ResourceRecord resource, NodeReport report)
+    {
         foreach (var disk in report.Storages.IsEmpty ? [] : resource.Definition.Disks)
         {
             if (!report.Storages.TryGetValue(disk.Storage, out var status))
@@ -90,7 +129,7 @@ internal sealed partial class PlacementRound
                 return Obstacle.StorageDown;
         }
 
-        return _data.Of(resource, report) is null ? Obstacle.None : Obstacle.Data;
+        return Obstacle.None;
     }
 
     /// <summary>
@@ -136,7 +175,9 @@ internal sealed partial class PlacementRound
             claims = claims.With(member.Definition);
         }
 
-        return isInPlace || (memory <= slot.FreeMemoryMib && cpus <= slot.FreeCpus && !hasConflict);
+        var hasMemory = memory <= slot.FreeMemoryMib
+            || slot.CanOvercommit([.. view.Unit.Add(resource).Where(guest => !Occupies(guest, slot))]);
+        return isInPlace || (hasMemory && cpus <= slot.FreeCpus && !hasConflict);
     }
 
     private bool IsKeptApart(ResourceRecord resource, NodeSlot slot)

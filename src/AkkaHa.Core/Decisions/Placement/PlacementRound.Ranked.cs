@@ -52,6 +52,10 @@ internal sealed partial class PlacementRound
         {
             IsDoubted = DriverFit.Doubt(resource, slot.Report) is not null,
             IsCutOff = IsCutOff(resource, slot),
+            IsQuarantined = slot.Node.IsQuarantined && !Occupies(resource, slot),
+            ReliesOnUse = ReliesOnUse(resource, slot),
+            LacksDevice = slot.Report is { Standby.Lacks: { IsEmpty: false } lacks } && lacks.ContainsKey(resource.Id),
+            IsUnsteady = Quarantine.IsUnsteady(slot.Node, _seen.Clock),
             Suspects = IsSuspect(resource) ? slot.Suspects.Remove(resource.Id).Count : 0,
             MemoryShare = slot.MemoryShareWith(Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib),
             HasFailedRehearsal = hasFailedRehearsal,

@@ -34,6 +34,27 @@ internal sealed partial class PlacementRound
             : Describe(obstacle, resource, slot, view);
     }
 
+    /// <summary>What an operator accepts by forcing a start on a node that has no other obstacle.</summary>
+    public List<string> Overridden(ResourceRecord resource, NodeName node)
+    {
+        var (slot, view) = (_byName[node], ViewOf(resource));
+        var isAwayFromUnit = view.UnitOn.Count > 0 && !view.UnitOn.ContainsKey(slot.Index);
+        Obstacle?[] found =
+        [
+            _state.GroupOf(resource.Definition)?.Forbids(node) == true ? Obstacle.Restricted : null,
+            DriverFit.Refusal(resource, slot.Report!) is not null ? Obstacle.Driver : null,
+            _data.Of(resource, slot.Report!) is not null ? Obstacle.Data : null,
+            view.Apart.ContainsKey(slot.Index) ? Obstacle.Apart : null,
+            RoomObstacle(resource, slot),
+            isAwayFromUnit ? Obstacle.Together : null,
+        ];
+        var texts = found.OfType<Obstacle>().Select(obstacle => obstacle == Obstacle.Data
+            ? _data.Of(resource, slot.Report!)!.Text
+            : Describe(obstacle, resource, slot, view));
+        var lag = NeedsReplica(resource) ? ReplicaLag.Excess(resource, slot.Report, _seen.Clock) : null;
+        return [.. texts, .. lag is null ? [] : new[] { $"its replica {lag}" }];
+    }
+
     private string Describe(Obstacle obstacle, ResourceRecord resource, NodeSlot slot, RuleView view) => obstacle switch
     {
         Obstacle.Lost => "it is lost and not yet proven dead",
@@ -45,9 +66,6 @@ internal sealed partial class PlacementRound
         Obstacle.Leaving => "it is about to shut down or reboot",
         Obstacle.Condemned => $"it is about to be fenced, since {slot.Node.Condemned!.Id} cannot be stopped there",
         Obstacle.Drill => "a drill is running on it",
-        Obstacle.Quarantined =>
-            $"it failed {slot.Node.Losses.Count} times within an hour; run 'akkaha node release {slot.Name}' to "
-            + "end its quarantine",
         Obstacle.Copy when resource.Evidence.LacksOnlyAnswers(except: slot.Node.Admitted) =>
             string.Join(", ", GuestSearch.Awaited(_state, _seen, resource).DefaultIfEmpty(resource.Unheard[0].Node))
             + " must first confirm that the guest is not running there",
@@ -64,11 +82,16 @@ internal sealed partial class PlacementRound
             $"{resource.Id} must run together with "
             + $"{string.Join(", ", view.Unit.Where(m => !Occupies(m, slot)).Take(3).Select(m => m.Id))}, "
             + $"on {string.Join(", ", view.UnitOn.Keys.Order().Select(i => _slots[i].Name))}",
+        Obstacle.Memory when slot.WouldRunOut(resource) =>
+            FormattableString.Invariant($"it has {Math.Max(slot.Measured!.Value.FreeMib, 0)} MiB of memory available, ")
+            + FormattableString.Invariant($"and {resource.Id} really needs {resource.Data.NeededMemoryMib} MiB"),
         Obstacle.Memory => FormattableString.Invariant(
             $"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
         Obstacle.Cpus => FormattableString.Invariant(
             $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
         Obstacle.Claim => slot.Claims.ConflictOf(resource.Definition)!.Text,
+        Obstacle.Driver when resource.IsForcedOn(slot.Name) =>
+            DriverFit.Inability(resource, slot.Report!) ?? ReplicaRefusal(resource, slot)!,
         Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!) ?? ReplicaRefusal(resource, slot)
             ?? $"it cannot migrate there live: {DriverFit.LiveRefusal(resource, slot.Report)}",
         Obstacle.Data when WouldLoseOpenFile(resource, slot) =>

@@ -35,7 +35,8 @@ internal sealed partial class PlacementRound
         var hasUnmanaged = seen.Reports.Values.Any(report => !report.Foreign.Sized.IsEmpty);
         var byUuid = (hasUnmanaged ? state.Resources.Values : []).Where(resource => !resource.Removed)
             .ToLookup(resource => resource.Definition.Uuid, resource => resource.Definition);
-        _slots = [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, seen, settings, byUuid))];
+        _slots =
+            [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, state, seen, settings, byUuid))];
         _byName = _slots.ToDictionary(s => s.Name);
         foreach (var (_, resource) in state.Resources)
         {
@@ -241,7 +242,7 @@ internal sealed partial class PlacementRound
         var (slot, group) = (_byName[node], _state.GroupOf(guest.Definition));
         var current = _byName[guest.Owner!.Value.Node];
         if (Rank.PriorityOf(group, node) > Rank.PriorityOf(group, current.Name) || HasFailedOn(guest, slot)
-            || WouldCutOff(guest, node) || HasFailedRehearsal(guest, slot)
+            || WouldCutOff(guest, node) || HasFailedRehearsal(guest, slot) || IsLastResort(guest, node)
             || UnitGroups.Forbidding(_state, guest.Id, node) is not null)
             return false;
         var view = ViewOf(guest);
@@ -260,6 +261,13 @@ internal sealed partial class PlacementRound
         stopped.ForEach(other => slot.Add(other.Definition));
         return room;
     }
+
+    /// <summary>Whether a node is good enough only for a guest that must go somewhere.</summary>
+    internal bool IsLastResort(ResourceRecord guest, NodeName node) =>
+        _byName[node].Node.IsQuarantined || ReliesOnUse(guest, node);
+
+    /// <summary>Whether the guest fits there at most by the memory that guests really use.</summary>
+    internal bool ReliesOnUse(ResourceRecord guest, NodeName node) => ReliesOnUse(guest, _byName[node]);
 
     internal bool TakesLive(ResourceRecord guest, NodeName node) => DriverFit.LiveRefusal(guest, _byName[node].Report) is null;
 

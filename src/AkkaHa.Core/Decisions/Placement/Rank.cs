@@ -33,6 +33,18 @@ internal readonly record struct Rank(
     /// <summary>Whether the resource or a member of its unit would have no uplink there.</summary>
     internal bool IsCutOff { get; init; }
 
+    /// <summary>Whether the node has failed so often that it gets only guests that would otherwise stay down.</summary>
+    internal bool IsQuarantined { get; init; }
+
+    /// <summary>Whether the guests there would be configured with more memory than the node offers.</summary>
+    internal bool ReliesOnUse { get; init; }
+
+    /// <summary>Whether the resource would start there without one of its devices.</summary>
+    internal bool LacksDevice { get; init; }
+
+    /// <summary>Whether the node has failed more than once recently.</summary>
+    internal bool IsUnsteady { get; init; }
+
     /// <summary>For a guest that may crash its hosts, how many others of that kind are there.</summary>
     internal int Suspects { get; init; }
 
@@ -56,6 +68,12 @@ internal readonly record struct Rank(
         if (order == 0)
             order = Failed.CompareTo(other.Failed);
         if (order == 0)
+            order = IsQuarantined.CompareTo(other.IsQuarantined);
+        if (order == 0)
+            order = LacksDevice.CompareTo(other.LacksDevice);
+        if (order == 0)
+            order = ReliesOnUse.CompareTo(other.ReliesOnUse);
+        if (order == 0)
             order = Suspects.CompareTo(other.Suspects);
         if (order == 0)
             order = Priority.CompareTo(other.Priority);
@@ -63,6 +81,8 @@ internal readonly record struct Rank(
             order = Absent.CompareTo(other.Absent);
         if (order == 0)
             order = Soft.CompareTo(other.Soft);
+        if (order == 0)
+            order = IsUnsteady.CompareTo(other.IsUnsteady);
         if (order == 0)
             order = (Away - AtHome).CompareTo(other.Away - other.AtHome);
         if (order == 0)

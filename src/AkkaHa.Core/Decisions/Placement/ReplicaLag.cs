@@ -18,6 +18,8 @@ internal sealed record DiskReplica(DateTimeOffset SyncedAt, DateTimeOffset Deadl
 /// <summary>How much data a guest with replicated disks would lose in a failover, and how much it may lose.</summary>
 internal static class ReplicaLag
 {
+    private static readonly TimeSpan NoteInterval = TimeSpan.FromDays(1);
+
     public static string? Describe(ResourceRecord guest, Observations? seen)
     {
         if (seen is null || guest.Definition.Driver is not { IsShared: true })
@@ -52,6 +54,18 @@ internal static class ReplicaLag
         $"its newest disks are on {holder}, which cannot send them and is not proven off. Repair {holder}, or give "
         + $"up the writes since the last replication: akkaha fence off {holder}";
 
+    /// <summary>How a node's replica is too old; null if it is not, or the node has none.</summary>
+    public static string? Excess(ResourceRecord guest, NodeReport? report, DateTimeOffset now) =>
+        DiskReplica.Of(guest.Id, report) is { } replica && Excess(guest, replica, LastKnownRun(guest, now)) is not null
+            ? Excess(guest, replica, now)
+            : null;
+
+    /// <summary>Whether the log must learn that the guest still runs, because a replica has become too old.</summary>
+    public static bool IsNoteDue(ResourceRecord guest, List<NodeReport> hosts, DateTimeOffset now) =>
+        hosts.Exists(host => DiskReplica.Of(guest.Id, host) is { } replica
+            && (guest.Data.RanAt is not { } noted || (now - noted).Duration() > NoteInterval
+                || (Excess(guest, replica, now) is not null && Excess(guest, replica, noted) is null)));
+
     /// <summary>The event of a failover to a replica.</summary>
     public static string Loss(ResourceRecord guest, string holder, DiskReplica replica, DateTimeOffset now) =>
         FormattableString.Invariant($"{guest.Id} fails over to its replica of {replica.SyncedAt:u}, and loses ")
@@ -70,10 +84,17 @@ internal static class ReplicaLag
         select new Problem(ProblemKinds.ReplicaOverdue, $"{id}", text) { Node = report.Session.Node };
 
     private static string? LimitRefusal(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
-        Excess(guest, replica, now) is { } excess
-            ? $"its replica {excess}. To accept that loss: akkaha set {guest.Id} --rpo "
+        guest.ForcedOn is null && Excess(guest, replica, LastKnownRun(guest, now)) is not null
+            ? $"its replica {Excess(guest, replica, now)}. To accept that loss: akkaha set {guest.Id} --rpo "
                 + FormattableString.Invariant($"{Math.Floor(Lag(guest, replica, now).TotalHours) + 1}h")
             : null;
+
+    // After a power cut of the site nobody saw the guest go down, and the time without power cost it no write.
+    private static DateTimeOffset LastKnownRun(ResourceRecord guest, DateTimeOffset now) =>
+        guest.Actual is ActualState.Fence or ActualState.Recovery or ActualState.Starting
+        && guest.UnseenSince == DateTimeOffset.MinValue && guest.Data.RanAt is { } ranAt
+            ? ranAt
+            : now;
 
     private static string? Excess(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
         (Lag(guest, replica, now), guest.Definition.Rpo) switch
@@ -92,7 +113,7 @@ internal static class ReplicaLag
 
     private static DateTimeOffset LastWrite(ResourceRecord guest, DateTimeOffset now) =>
         guest.Actual is ActualState.Fence or ActualState.Recovery or ActualState.Starting
-            ? guest.AwaySince ?? now
+            ? new[] { guest.AwaySince ?? now, now }.Min()
             : now;
 
     private static string Text(TimeSpan lag) => FormattableString.Invariant(lag.TotalHours switch

@@ -17,6 +17,8 @@ internal static class GuestProblems
         {
             if (Suspects.ProblemOf(guest, seen.Clock) is { } suspect)
                 yield return suspect;
+            if (WithoutDevice(guest, seen) is { } lack)
+                yield return lack;
             if (StartFailures.IsCrashLoop(guest, seen.Clock))
                 yield return Crashing(guest, seen.CrashCauses.GetValueOrDefault(guest.Id));
             if (guest is { Actual: ActualState.Started or ActualState.Migrating, Owner.Node: var node }
@@ -48,6 +50,19 @@ internal static class GuestProblems
             (Standstill.None, _) => null,
             var (pause, _) => (KindOf(pause), PauseReasons.Text(pause, node)),
         };
+
+    private static Problem? WithoutDevice(ResourceRecord guest, Observations seen) =>
+        guest is { Actual: ActualState.Started, Owner.Node: var node }
+        && seen.Reports.GetValueOrDefault(node)?.Standby.Lacks.GetValueOrDefault(guest.Id) is { } device
+            ? new(
+                ProblemKinds.DeviceMissing,
+                $"{guest.Id}",
+                $"{GuestTitles.Of(guest.Definition)} runs on {node} without {device}. Plug it in there, or relocate "
+                + "the guest to the host that has it")
+            {
+                Node = node,
+            }
+            : null;
 
     private static Problem Crashing(ResourceRecord guest, string? cause) => new(
         ProblemKinds.GuestCrashing,

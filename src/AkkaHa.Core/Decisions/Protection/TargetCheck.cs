@@ -19,9 +19,6 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
     // A refusal names every node, so thousands of them would make the status huge.
     private const int MostExplained = 50;
 
-    private const string OvercommitHint =
-        ". If guests use less than their memory, raise akkaha.placement.memory-overcommit";
-
     private readonly PlacementRound _round = new(state, seen, settings);
     private readonly ILookup<NodeName, ResourceRecord> _expendable = RoomFinder.ExpendableIn(state);
     private readonly BorrowedDisks _borrowed = new(state);
@@ -95,8 +92,7 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
             .OrderByDescending(each => each.IsPending).ThenByDescending(each => each.Question)
             .FirstOrDefault(Reasons.NoStandby);
         var named = isExplained || _explained++ < MostExplained ? others : [];
-        var hint = named.Exists(candidate => candidate.Obstacle == Obstacle.Memory) ? OvercommitHint : "";
-        var text = $"no other node can run it{string.Concat(named.Select(c => $"; {c.Node}: {c.Refusal}"))}{hint}";
+        var text = $"no other node can run it{string.Concat(named.Select(c => $"; {c.Node}: {c.Refusal}"))}";
         return new(reason, TimeSpan.Zero, text);
     }
 
@@ -104,7 +100,7 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
     {
         Obstacle.Silent => Reasons.StandbyAwaited,
         Obstacle.Lost or Obstacle.Offline or Obstacle.NotMember or Obstacle.Unreachable or Obstacle.Maintenance
-            or Obstacle.Leaving or Obstacle.Condemned or Obstacle.Quarantined or Obstacle.Drill => Reasons.NoStandby,
+            or Obstacle.Leaving or Obstacle.Condemned or Obstacle.Drill => Reasons.NoStandby,
         _ when seen.Reports[candidate.Node].ProofFor(guest.Definition) is { Failure: not null } => Reasons.NoStandby,
         _ when candidate.IsComparing => Reasons.Comparing,
         Obstacle.Memory or Obstacle.Cpus or Obstacle.Claim or Obstacle.Apart or Obstacle.Together

@@ -151,13 +151,14 @@ internal sealed class Verdicts(
         Answer Asking(Question question, Answer otherwise) =>
             refusal?.Reason.Question == question ? refusal : otherwise;
 
+        var fits = target?.Forecast.ReliesOnUse == true ? Reasons.Overcommit : Reasons.Fits;
         var isStartKnown = node is not null || refusal?.Reason.Question == Question.Room;
         var checkAge = node is null ? null : seen.Reports.GetValueOrDefault(node.Value)?.Standby.CheckAge;
         return (
             Asking(Question.Standby, node is null ? new(Reasons.StandbyOnline, age) : OfStandby(guest, node.Value)),
             Asking(Question.Start, isStartKnown ? new(Reasons.ChecksPassed, age + checkAge ?? age)
                 : new(target is null ? Reasons.NotPlaced : Reasons.StartUnasked, null)),
-            Asking(Question.Room, node is null ? new(Reasons.RoomUnasked, null) : new(Reasons.Fits, age)));
+            Asking(Question.Room, node is null ? new(Reasons.RoomUnasked, null) : new(fits, age)));
     }
 
     private Answer OfStandby(ResourceRecord guest, NodeName target)

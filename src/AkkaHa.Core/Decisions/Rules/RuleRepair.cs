@@ -42,18 +42,29 @@ internal static class RuleRepair
             }
         }
 
-        foreach (var (_, resource) in state.Resources)
+        // If the guest that should give way has nowhere to go, the second pass moves the other one.
+        HashSet<ResourceId> stuck = [], moved = [];
+        for (var pass = 0; pass == 0 || (pass == 1 && stuck.Count > 0); pass++)
         {
-            if (!IsSettled(resource, seen) || !state.Affinity.UnitOf(resource.Id).IsEmpty || Breaks(state, resource) is not { } why)
-                continue;
-            round ??= PlacementRound.ForMoves(state, seen, settings);
-            limit ??= new MoveLimit(state, settings);
-            if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
-                continue;
-            if (!limit.TryTake(slot.Name, resource))
-                continue;
-            round.Reserve(resource, slot.Name);
-            yield return Move(resource, slot.Name, why);
+            foreach (var (id, resource) in state.Resources)
+            {
+                if (!IsSettled(resource, seen) || !state.Affinity.UnitOf(id).IsEmpty || moved.Contains(id)
+                    || Breaks(state, resource, stuck) is not { } why)
+                    continue;
+                round ??= PlacementRound.ForMoves(state, seen, settings);
+                limit ??= new MoveLimit(state, settings);
+                var slot = round.Best(MoveChecks.Placeable(resource), out _);
+                if (slot is null || slot.Name == resource.Owner!.Value.Node)
+                {
+                    stuck.Add(id);
+                }
+                else if (limit.TryTake(slot.Name, resource))
+                {
+                    round.Reserve(resource, slot.Name);
+                    moved.Add(id);
+                    yield return Move(resource, slot.Name, why);
+                }
+            }
         }
     }
 
@@ -70,7 +81,7 @@ internal static class RuleRepair
         return running.Any(r => r.Owner!.Value.Node != node || Breaks(state, r) is not null);
     }
 
-    private static string? Breaks(ClusterState state, ResourceRecord resource)
+    private static string? Breaks(ClusterState state, ResourceRecord resource, HashSet<ResourceId>? stuck = null)
     {
         if (IsOutside(state, resource))
             return $"it {state.GroupOf(resource.Definition)!.Restriction}";
@@ -83,7 +94,7 @@ internal static class RuleRepair
             {
                 if (id != resource.Id && state.Resources.TryGetValue(id, out var other)
                     && (rule.ByZone ? state.Zones.Around(node).Any(other.Occupies) : other.Occupies(node))
-                    && Stays(state, other, resource, node))
+                    && (!other.IsWanted || stuck?.Contains(id) == true || Stays(state, other, resource, node)))
                     return $"{rule.Name} keeps it apart from {id}";
             }
         }

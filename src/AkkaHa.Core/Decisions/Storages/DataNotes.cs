@@ -44,7 +44,7 @@ internal static class DataNotes
         }
 
         var isSame = series == guest.Data.Series && disks == guest.Data.Disks;
-        return isSame ? guest.Data : new GuestData(series, disks);
+        return isSame ? guest.Data : guest.Data with { Series = series, Disks = disks };
 
         DiskFingerprint? Accepted(DiskFingerprint disk) =>
             disk.IdentifiesData && !fit.Differs(guest, home, disk) ? disk : guest.Data.Disks.Find(disk.Name);

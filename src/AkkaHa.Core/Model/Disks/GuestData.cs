@@ -10,8 +10,18 @@ internal sealed record GuestData(ImmutableSortedDictionary<string, MarkSeries> S
     public static GuestData Unknown { get; } =
         new(ImmutableSortedDictionary.Create<string, MarkSeries>(StringComparer.Ordinal), GuestDisks.None);
 
+    /// <summary>The memory that it uses, with a margin for growth; null if that was never measured.</summary>
+    public int? NeededMemoryMib { get; init; }
+
+    /// <summary>
+    /// For a guest with replicas, when it was last noted as running. No replica was too old between then and the next
+    /// note. Null without such a note.
+    /// </summary>
+    public DateTimeOffset? RanAt { get; init; }
+
     public bool Equals(GuestData? other) =>
-        other is not null && Disks == other.Disks && Series.Count == other.Series.Count
+        other is not null && (Disks, NeededMemoryMib, RanAt) == (other.Disks, other.NeededMemoryMib, other.RanAt)
+        && Series.Count == other.Series.Count
         && Series.All(each => other.Series.GetValueOrDefault(each.Key) == each.Value);
 
     public override int GetHashCode() => Series.Count;

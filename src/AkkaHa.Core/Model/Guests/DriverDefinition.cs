@@ -12,6 +12,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>The name of the driver for Proxmox VE.</summary>
     public const string Proxmox = "proxmox";
 
+    internal const string Exec = "exec";
+    internal const string Ocf = "ocf";
+
     /// <summary>The <see cref="Content"/> of a Proxmox guest that may fail over to a ZFS replica.</summary>
     internal const string Replicated = "replicated";
 

@@ -376,6 +376,10 @@ internal sealed record NodeReport(
     /// <summary>The last second copies that this session has found.</summary>
     public ImmutableList<SecondCopy> SecondCopies { get; init; } = [];
 
+    /// <summary>How many of its findings can make a start fail.</summary>
+    internal int StartFaults => Standby.Proofs.Count(proof => proof.Failure is not null) + Standby.Doubts.Count
+        + CannotRun.Count + Storages.Values.Count(storage => !storage.IsUp) + (IsHypervisorDown ? 1 : 0);
+
     /// <summary>A resource's entry; null if it neither runs here nor had an order in this session.</summary>
     public GuestReport? Of(ResourceId id) => Guests.GetValueOrDefault(id);
 }

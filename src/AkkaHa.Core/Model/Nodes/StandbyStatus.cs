@@ -35,6 +35,13 @@ internal sealed record StandbyStatus
     public ImmutableSortedDictionary<string, long> Supplies { get; init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
+    /// <summary>The guests that would start here without one of their devices, each with what it would lack.</summary>
+    public ImmutableSortedDictionary<ResourceId, string> Lacks { get; init; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    /// <summary>Null if the node does not measure it.</summary>
+    public MemoryUse? Memory { get; init; }
+
     /// <summary>Since the node last finished checking the guests, in whole minutes; null if it has not yet.</summary>
     public TimeSpan? CheckAge { get; init; }
 
@@ -47,7 +54,8 @@ internal sealed record StandbyStatus
 
     /// <summary>Compares by value, including the contents of lists.</summary>
     public bool Equals(StandbyStatus? other) => other is not null
-        && (CheckAge, CannotVote) == (other.CheckAge, other.CannotVote) && Proofs.SequenceEqual(other.Proofs)
+        && (CheckAge, CannotVote, Memory) == (other.CheckAge, other.CannotVote, other.Memory)
+        && Proofs.SequenceEqual(other.Proofs) && Lacks.SequenceEqual(other.Lacks)
         && Doubts.SequenceEqual(other.Doubts) && Supplies.SequenceEqual(other.Supplies);
 
     /// <inheritdoc />

@@ -74,7 +74,8 @@ internal static class ProblemKinds
     { IsDebounced = true, Alert = new(Debounce) });
 
     public static ProblemKind NodeQuarantined { get; } = Add(new(
-        "node-quarantined", Warning, ProblemScope.Node, "It has failed too often, and gets no guests.")
+        "node-quarantined", Warning, ProblemScope.Node,
+        "It has failed too often, and is the last resort for guests.")
     { IsState = true });
 
     public static ProblemKind UpgradePending { get; } = Add(new(
@@ -138,6 +139,10 @@ internal static class ProblemKinds
 
     public static ProblemKind ClockSource { get; } = Add(new(
         "clock-source", Warning, ProblemScope.Node, "Its kernel's clock source loses time while the host stalls."));
+
+    public static ProblemKind OpenToOutsiders { get; } = Add(new(
+        "open-to-outsiders", Critical, ProblemScope.Node,
+        "It has no TLS, or accepts certificates of any public authority."));
 
     public static ProblemKind Certificate { get; } = Add(new(
         "certificate", Warning, ProblemScope.Node, "Its certificate is invalid or expires soon.")
@@ -274,6 +279,9 @@ internal static class ProblemKinds
     public static ProblemKind NoFailover { get; } = Add(new(
         "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")
     { Alert = new(Usual, "no-failover") });
+
+    public static ProblemKind DeviceMissing { get; } = Add(new(
+        "device-missing", Warning, ProblemScope.Guest, "It runs without a device that its host does not have."));
 
     public static ProblemKind DiskDiffers { get; } = Add(new(
         "disk-differs", Warning, ProblemScope.Guest, "On a node, the name of one of its disks leads to other data.")

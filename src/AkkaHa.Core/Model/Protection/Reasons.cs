@@ -154,6 +154,12 @@ internal static class Reasons
 
     public static Reason Fits { get; } = Add(new("fits", Room, Protected, "it fits on the target"));
 
+    public static Reason Overcommit { get; } =
+        Add(new("overcommit", Room, Protected, "it fits on the target by the memory that the guests really use")
+        {
+            NotCovered = "overcommit: guests that grow beyond the memory that they use now",
+        });
+
     public static Reason RoomUnasked { get; } = Add(new("no-target", Room, Unknown, "there is no host to ask"));
 
     public static Reason NoRoom { get; } =

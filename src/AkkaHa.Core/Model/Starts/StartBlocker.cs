@@ -85,7 +85,8 @@ internal sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName
             "merge it with 'qemu-img commit' unless you want to discard it, then move it to another directory",
         BlockerKind.PendingWrites => $"restore its access to the storage, or power it off: akkaha fence off {Host}",
         BlockerKind.PlatformOperation => "it starts when that has ended",
-        BlockerKind.NoNode => $"see akkaha explain {Guest}",
+        BlockerKind.NoNode =>
+            $"see akkaha explain {Guest}; to start it anyway: akkaha relocate {Guest} NODE --force",
         _ => null,
     };
 

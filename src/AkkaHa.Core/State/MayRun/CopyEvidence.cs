@@ -219,8 +219,8 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     public ResourceRecord WentDown(DateTimeOffset? at) =>
         guest.Actual != ActualState.Started ? guest with { AwaySince = guest.AwaySince ?? at }
         // It ran until now and all other nodes have answered, so its unmonitored time no longer counts.
-        : guest.Unheard.IsEmpty && at is not null ? guest with { AwaySince = at, UnseenSince = null }
-        : guest with { AwaySince = at };
+        : guest.Unheard.IsEmpty && at is not null ? guest with { AwaySince = at, UnseenSince = null, ForcedOn = null }
+        : guest with { AwaySince = at, ForcedOn = null };
 
     /// <summary>An unmanaged process writes one of its disks on that boot.</summary>
     public ResourceRecord WriterFound(Boot boot) => guest with { AwaitedHosts = guest.AwaitedHosts.Add(boot) };

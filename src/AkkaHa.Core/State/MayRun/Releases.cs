@@ -50,7 +50,8 @@ internal static class Releases
         if (command.AwaitsWrites)
             next = Ask(state, next, [boot], entry.Index);
         if (wasOwner && command.Cause != ReleaseCause.Stopped)
-            next = StartFailures.Count(next with { AwaySince = resource.Gone(command.At).AwaySince }, command);
+            next = StartFailures.Count(
+                next with { AwaySince = resource.Gone(command.At).AwaySince }, command, state.FeatureLevel);
         else if (wasOwner)
             next = MaintenanceTransitions.Stopped(
                 state, StorageTransitions.Stopped(next.Evidence.Unseen(command.At)), boot.Node);

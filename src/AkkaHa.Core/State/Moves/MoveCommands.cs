@@ -17,7 +17,7 @@ internal sealed record MoveResource(ResourceId Id, NodeName Target, MoveKind Kin
     public bool IsEvacuation { get; init; }
 
     /// <summary>
-    /// Whether an operator overrides capacity and quarantine. This breaks no rule and risks no second copy.
+    /// Whether an operator overrides capacity, or the obstacles of a waiting guest. This risks no second copy.
     /// </summary>
     public bool IsForced { get; init; }
 

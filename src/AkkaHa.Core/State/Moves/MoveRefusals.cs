@@ -60,10 +60,15 @@ internal static class MoveRefusals
             ? MoveKind.Migrate
             : MoveKind.Relocate;
 
-    /// <summary>False for containers, guests with temporary disks, and nodes without live migration.</summary>
+    /// <summary>False for containers, guests with temporary disks, and nodes or drivers without it.</summary>
     public static bool MigratesLive(ClusterState state, ResourceRecord guest, NodeName source, NodeName target) =>
         guest.Id.Kind != ResourceKind.Ct && !guest.Definition.Disks.Any(disk => disk.IsTemporary)
-        && state.Nodes[source].MigratesLive && state.Nodes[target].MigratesLive;
+        && state.Nodes[source].MigratesLive && state.Nodes[target].MigratesLive && !IsScripted(state, guest);
+
+    /// <summary>A node reports only what its first driver can do, and scripts never migrate a guest.</summary>
+    public static bool IsScripted(ClusterState state, ResourceRecord guest) =>
+        state.FeatureLevel >= FeatureLevel.Release07
+        && guest.Definition.Driver?.Name is DriverDefinition.Exec or DriverDefinition.Ocf;
 
     private static string? TargetRefusal(ClusterState state, MoveResource command) =>
         !state.Nodes.TryGetValue(command.Target, out var target)

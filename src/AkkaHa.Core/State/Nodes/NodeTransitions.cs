@@ -47,7 +47,7 @@ internal static class NodeTransitions
             SystemUuid = report.SystemUuid ?? known?.SystemUuid,
             Maintenance = known?.Maintenance ?? false,
             IsQuarantined = known?.IsQuarantined ?? false,
-            Losses = known?.Losses ?? [],
+            Losses = Losses(state, known, command),
             Terms = report.Terms,
             Freeze = sameBoot ? known!.Freeze : null,
             HeartbeatSlot = known?.HeartbeatSlot ?? 0,
@@ -94,6 +94,13 @@ internal static class NodeTransitions
         });
         return SessionReports.ApplyFirst(next, entry, report);
     }
+
+    // A host that resets within the tolerance is never declared lost, and has failed all the same.
+    private static ImmutableList<DateTimeOffset> Losses(ClusterState state, NodeRecord? known, AdmitBoot command) =>
+        known is { IsOnline: true } && known.Admitted != command.Report.Session.Boot
+        && command.BlamesGuestsAt is { } at && state.FeatureLevel >= FeatureLevel.Release07
+            ? Quarantine.With(known.Losses, at)
+            : known?.Losses ?? [];
 
     // The session may be that of a daemon which is already stopping again.
     private static DaemonState DaemonInNewSession(NodeRecord node) =>

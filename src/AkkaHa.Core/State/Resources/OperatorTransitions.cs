@@ -194,6 +194,7 @@ internal static class OperatorTransitions
         FailedStarts = 0,
         EarlyEnds = 0,
         Suspicion = null,
+        ForcedOn = null,
         Relocations = 0,
         FailedNodes = [],
         FailedAt = null,

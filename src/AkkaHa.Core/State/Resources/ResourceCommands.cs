@@ -118,7 +118,11 @@ internal sealed record AdoptGuest(ResourceId Id, Session Session, Token Token) :
 /// <summary>Puts a resource into error: HA leaves it alone until an operator acts.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Reason">Why, as a sentence.</param>
-internal sealed record ParkResource(ResourceId Id, string Reason) : LogCommand;
+internal sealed record ParkResource(ResourceId Id, string Reason) : LogCommand
+{
+    /// <summary>When it is tried again; null if only an operator can clear the error.</summary>
+    public DateTimeOffset? RetryAt { get; init; }
+}
 
 /// <summary>Retries a resource whose error may have been transient.</summary>
 /// <param name="Id">The resource.</param>

@@ -179,6 +179,9 @@ internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedSt
     /// <summary>The node for its next start, if that can run it; null to leave the choice to placement.</summary>
     public NodeName? PreferredNode { get; init; }
 
+    /// <summary>The node on which an operator accepts the obstacles to its pending start; otherwise null.</summary>
+    internal NodeName? ForcedOn { get; init; }
+
     /// <summary>The node that it left for a maintenance or shutdown. It returns there unless failback is off.</summary>
     public NodeName? ReturnTo { get; init; }
 
@@ -251,6 +254,9 @@ internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedSt
 
     /// <summary>Whether any node that turns out to run it can become its owner.</summary>
     public bool IsAdoptable => Owner is null && (Actual is ActualState.Stopped or ActualState.Recovery || IsGivenUp);
+
+    /// <summary>Whether its pending start on that node ignores rules, capacity and the identity of its data.</summary>
+    internal bool IsForcedOn(NodeName node) => ForcedOn == node && Actual == ActualState.Recovery;
 
     /// <summary>Marks the guest as down from that time. A guest that was already down keeps its earlier time.</summary>
     public ResourceRecord Gone(DateTimeOffset? at) => Evidence.WentDown(at);

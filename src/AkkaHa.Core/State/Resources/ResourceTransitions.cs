@@ -53,6 +53,7 @@ internal static class ResourceTransitions
                 Reason = null,
                 Migration = null,
                 PreferredNode = null,
+                ForcedOn = null,
                 FailedMoves = 0,
                 FailedTarget = null,
                 ReturnTo = state.Resources[command.Id].ReturnTo == command.Session.Node
@@ -111,7 +112,13 @@ internal static class ResourceTransitions
 
     public static Applied Apply(ClusterState state, ParkResource command) => Change(state, command.Id, resource =>
         state.With(
-            resource with { Actual = ActualState.Error, Reason = command.Reason, RetryAt = null, Migration = null }));
+            resource with
+            {
+                Actual = ActualState.Error,
+                Reason = command.Reason,
+                RetryAt = command.RetryAt,
+                Migration = null,
+            }));
 
     public static Applied Apply(ClusterState state, RetryError command) => Change(state, command.Id, resource =>
     {
@@ -124,6 +131,7 @@ internal static class ResourceTransitions
             FailedAt = resource.FailedAt,
             Retries = resource.Retries,
             EarlyEnds = resource.EarlyEnds,
+            Suspicion = resource.Suspicion is { IsHeldBack: true } held ? held with { Pauses = held.Pauses + 1 } : null,
             Reason = resource.Reason,
         };
         return state.With(OperatorTransitions.OutOfError(state, next));

@@ -36,7 +36,7 @@ internal static class StartFailures
         resource.StartedAt is { } at && at <= now && now - at < Probation;
 
     /// <summary>Counts one failure on a node.</summary>
-    public static ResourceRecord Count(ResourceRecord resource, ReleaseGuest failure)
+    public static ResourceRecord Count(ResourceRecord resource, ReleaseGuest failure, FeatureLevel level)
     {
         if (resource.Actual == ActualState.Error || resource.Requested != RequestedState.Started)
             return resource;
@@ -68,9 +68,9 @@ internal static class StartFailures
         };
         if (failed.Relocations <= failed.Definition.MaxRelocate)
             return failed;
-        // A crash loop may have an external cause, such as a host that is short of memory.
+        // A fault of a host often looks like the guest's own, as when an upgrade has removed one of QEMU's libraries.
         var isLoop = failed.EarlyEnds > 1;
-        var isTransient = failure.Failure != FailureCause.Guest || isLoop;
+        var isTransient = level >= FeatureLevel.Release07 || failure.Failure != FailureCause.Guest || isLoop;
         return failed with
         {
             Actual = ActualState.Error,

@@ -22,7 +22,10 @@ internal sealed record Suspicion(ImmutableList<NodeName> Hosts)
     /// <summary>Whether its host has gone silent. That counts once the host is proven dead.</summary>
     public bool AwaitsProof { get; init; }
 
-    public bool IsHeldBack => Hosts.Count >= Limit;
+    /// <summary>How often it was held back, and then tried again.</summary>
+    public int Pauses { get; init; }
+
+    public bool IsHeldBack => Hosts.Count >= Limit + Pauses;
 
     /// <summary>Whether a host has died soon after its recovery. One failure alone says nothing.</summary>
     public bool IsSuspect(DateTimeOffset now) => Hosts.Count > 1 && (RecoveredAt is null || IsRecent(now));
@@ -49,8 +52,10 @@ internal sealed record Suspicion(ImmutableList<NodeName> Hosts)
             && proof.Boot == boot;
 
         // A host that fails again and again is the likelier cause, and has its own quarantine.
-        var isAnother = hosts is not [.., var last] || last != boot.Node;
-        return guest with { Suspicion = hasSurvived ? null : new(isAnother ? hosts.Add(boot.Node) : hosts) };
+        var pauses = guest.Suspicion.Pauses;
+        var counts = hosts is not [.., var last] || last != boot.Node || pauses > 0;
+        var next = new Suspicion(counts ? hosts.Add(boot.Node) : hosts) { Pauses = pauses };
+        return guest with { Suspicion = hasSurvived ? null : next };
     }
 
     public Suspicion AfterStart(DateTimeOffset? at) => this with { RecoveredAt = RecoveredAt ?? at };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 
@@ -19,9 +20,9 @@ internal sealed class CommandDriverType : DriverType
         CleanupProgram = StartKeeper.Interpreter;
     }
 
-    public static CommandDriverType Exec { get; } = new("exec");
+    public static CommandDriverType Exec { get; } = new(DriverDefinition.Exec);
 
-    public static CommandDriverType Ocf { get; } = new("ocf") { Setup = new OcfAgentCheck() };
+    public static CommandDriverType Ocf { get; } = new(DriverDefinition.Ocf) { Setup = new OcfAgentCheck() };
 
     public override object Read(ISettingsSection section, IEnumerable<string> types)
     {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Host.Hypervisors;
@@ -8,12 +9,13 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The devices and directories of its node that a guest uses, directly or through a mapping.</summary>
-internal sealed class GuestDevices
+internal sealed partial class GuestDevices
 {
     private const string AddDevice = "load its driver, or detach it";
 
     private readonly List<(string Key, Mapping Mapping)> _mapped = [];
     private readonly List<NeededPath> _paths = [];
+    private readonly List<(string Key, string Model)> _usbModels = [];
     private readonly List<Claim?> _claims = [];
     private readonly bool _needsKvm;
 
@@ -31,6 +33,21 @@ internal sealed class GuestDevices
     }
 
     public ClaimSet Claims => ClaimSet.Of(_claims);
+
+    /// <summary>Why Proxmox would refuse a live migration; null if these devices are no reason.</summary>
+    public string? LiveObstacle => _usbModels is [var (key, _), ..] ? $"its {key} is a USB device of its host" : null;
+
+    /// <summary>The vendor and product by which a USB device is named; null if it is named in another way.</summary>
+    public static string? UsbModel(ProxmoxValue value) =>
+        VendorAndProduct().Match(value.Option("host") ?? value.Main) is { Success: true } found
+            ? $"{found.Groups[1]}:{found.Groups[2]}".ToLowerInvariant()
+            : null;
+
+    /// <summary>The devices that this node lacks, and without which Proxmox starts the guest all the same.</summary>
+    public IEnumerable<string> MissingOptional(ProxmoxHost host) =>
+        from usb in _usbModels
+        where !new BusDevices(host.Root).HasUsb(usb.Model)
+        select $"the USB device {usb.Model} ({usb.Key})";
 
     /// <summary>The mapping that has no entry for this node; Proxmox refuses the start then.</summary>
     public string? MissingMapping(ProxmoxView view) => (
@@ -82,6 +99,9 @@ internal sealed class GuestDevices
                 // One card has many mediated devices.
                 _claims.Add(value.Option("mdev") is null ? new(mapping.Devices, 1) : null);
                 break;
+            case "usb" when UsbModel(value) is { } model:
+                _usbModels.Add((key, model));
+                break;
             case "virtiofs":
                 _mapped.Add((key, new(MappingKind.Directory, value.Option("dirid") ?? value.Main)));
                 break;
@@ -100,4 +120,7 @@ internal sealed class GuestDevices
                 break;
         }
     }
+
+    [GeneratedRegex("^(?:0x)?([0-9a-f]{4}):(?:0x)?([0-9a-f]{4})$", RegexOptions.IgnoreCase)]
+    private static partial Regex VendorAndProduct();
 }

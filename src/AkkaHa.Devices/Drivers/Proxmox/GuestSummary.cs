@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -41,6 +42,8 @@ internal sealed class GuestSummary
                     if (value.Option("link_down") is null or "0")
                         Bridges.Add(bridge);
                     break;
+                case "usb" when GuestDevices.UsbModel(value) is not null:
+                    break;
                 case "hostpci" or "usb" when value.Option("mapping") is null
                     && (value.Option("host") ?? value.Main) != "spice":
                     _hostTies.Add($"Its {key} is a device of one host. Use a resource mapping, or detach it.");
@@ -52,6 +55,9 @@ internal sealed class GuestSummary
     }
 
     public List<string> Datasets { get; } = [];
+
+    /// <summary>The sources of its bind mounts that nobody has declared shared. The nodes compare them.</summary>
+    public List<string> BindMounts { get; } = [];
 
     /// <summary>The bridges of its connected NICs.</summary>
     public List<string> Bridges { get; } = [];
@@ -118,7 +124,11 @@ internal sealed class GuestSummary
             Volumes.Add(new(key, storage, image));
         if (storage is null)
         {
-            if (!isCd && volume != "none" && !value.Has("shared"))
+            if (isCd || volume == "none" || value.Has("shared"))
+                return;
+            if (key.StartsWith("mp", StringComparison.Ordinal) && volume is ['/', ..] && !DiskPath.IsDevice(volume))
+                BindMounts.Add(volume);
+            else
                 _hostTies.Add($"Its {key} ({volume}) is on no storage. If all nodes have it, mark it with shared=1.");
             return;
         }

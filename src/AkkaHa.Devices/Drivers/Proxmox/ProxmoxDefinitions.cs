@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drivers.Proxmox.Ha;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -13,7 +14,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 internal sealed class ProxmoxDefinitions(
     NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, ProxmoxHelper helper,
     Func<ResourceId, GuestWatcher?> watcher)
-    : ISharedDefinitions, IDefinitionReview, IGuestFinder
+    : ISharedDefinitions, IDefinitionReview, IGuestFinder, IDiskSources
 {
     private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(10);
 
@@ -33,6 +34,8 @@ internal sealed class ProxmoxDefinitions(
             helper.Prepare();
         mover.Evidence = evidence;
     }
+
+    public ListSources BeginListing() => new BindSources(cluster).BeginListing();
 
     public string? TakeLoss(ResourceId id) => mover.TakeLoss(id);
 

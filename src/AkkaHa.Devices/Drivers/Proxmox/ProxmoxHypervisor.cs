@@ -5,6 +5,7 @@ using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Proxmox.Copies;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Host.Standby;
@@ -21,7 +22,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through its API and its tools.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts, IPowerOff
+        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts, IPowerOff, ILiveMoveCheck
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -106,6 +107,11 @@ internal sealed class ProxmoxHypervisor
         _readiness.CheckAsync(guests.Select(guest => guest.Id), cancellationToken);
 
     public bool IsInDoubt(ResourceId id) => _readiness.IsInDoubt(id);
+
+    public ImmutableSortedDictionary<ResourceId, string> Lacks => _readiness.Lacks;
+
+    public Task<IReadOnlyDictionary<ResourceId, string>> CheckLiveMovesAsync(IReadOnlyList<VmDefinition> guests) =>
+        _readiness.CheckLiveMovesAsync(guests.Select(guest => guest.Id));
 
     public IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) =>
         _readiness.Supplies(_guests.ContainsKey);

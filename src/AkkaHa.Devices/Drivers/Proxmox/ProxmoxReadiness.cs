@@ -22,6 +22,9 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
     private readonly ConcurrentDictionary<ResourceId, DiskReplica> _replicas = [];
     private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = new();
 
+    /// <inheritdoc cref="StandbyStatus.Lacks" />
+    public ImmutableSortedDictionary<ResourceId, string> Lacks { get; private set; } = StandbyStatus.None.Lacks;
+
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas =>
         _replicas.ToImmutableSortedDictionary(replica => replica.Key, replica => replica.Value.SyncedAt);
 
@@ -40,6 +43,10 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
                 : await ProblemAsync(id, view, cancellationToken).ConfigureAwait(false);
             var doubt = problem is null ? await DoubtAsync(id, view!).ConfigureAwait(false) : null;
             _isInDoubt[id] = doubt is not null;
+            var lacks = view?.Guests.GetValueOrDefault(id) is { } config
+                ? string.Join(" and ", new GuestDevices(config).MissingOptional(cluster.Host))
+                : "";
+            Lacks = lacks.Length > 0 ? Lacks.SetItem(id, lacks) : Lacks.Remove(id);
             if ((problem ?? doubt) is { } finding)
                 problems[id] = finding;
         }
@@ -48,6 +55,17 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
     }
 
     public bool IsInDoubt(ResourceId id) => _isInDoubt.GetValueOrDefault(id);
+
+    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckLiveMovesAsync(IEnumerable<ResourceId> guests)
+    {
+        var view = await cluster.TryRecentAsync().ConfigureAwait(false);
+        return (
+            from id in guests
+            let config = view?.Guests.GetValueOrDefault(id)
+            let obstacle = config is null ? null : new GuestDevices(config).LiveObstacle
+            where obstacle is not null
+            select KeyValuePair.Create(id, obstacle)).ToDictionary();
+    }
 
     public async Task<IReadOnlyList<string>> BridgesAsync(ResourceId id)
     {

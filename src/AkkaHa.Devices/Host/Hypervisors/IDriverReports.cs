@@ -22,6 +22,9 @@ internal interface IDriverReports
     /// <summary>Whether the last finding of its check leaves open that the guest starts, and harms nothing.</summary>
     bool IsInDoubt(ResourceId id) => false;
 
+    /// <inheritdoc cref="StandbyStatus.Lacks" />
+    ImmutableSortedDictionary<ResourceId, string> Lacks => StandbyStatus.None.Lacks;
+
     /// <summary>This host's part of <see cref="StandbyStatus.Supplies"/>. It may block.</summary>
     /// <param name="here">The managed guests on this host.</param>
     IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) => StandbyStatus.None.Supplies;

@@ -10,6 +10,9 @@ internal interface ILoadMeter
 {
     /// <summary>The load since the previous call; null if there is nothing to compare with yet.</summary>
     Task<NodeLoad?> MeasureAsync(IReadOnlyList<RunningGuest> guests);
+
+    /// <summary>Null if it cannot be measured.</summary>
+    Task<MemoryUse?> MeasureMemoryAsync(IReadOnlyList<RunningGuest> guests);
 }
 
 /// <summary>Reads the load from <c>/proc</c>, which works for every driver whose guests are processes.</summary>
@@ -21,6 +24,18 @@ internal sealed class LoadMeter(NodeName node, TimeProvider time, string proc = 
     private readonly DeviceThread _thread = new("load", abandonedLimit: 1);
     private (long Total, long Idle)? _host;
     private Dictionary<(int Pid, string Start), long> _processes = [];
+
+    /// <inheritdoc cref="MemoryUse.AllowsOvercommit" />
+    public bool AllowsOvercommit { get; init; }
+
+    /// <inheritdoc />
+    public Task<MemoryUse?> MeasureMemoryAsync(IReadOnlyList<RunningGuest> guests)
+    {
+        var processes = guests.Where(guest => guest.Id is not null).Select(guest => (guest.Id!.Value, guest.ProcessId));
+        MemoryUse? Measure() =>
+            new MemoryMeter().Measure(processes) is { } use ? use with { AllowsOvercommit = AllowsOvercommit } : null;
+        return _thread.RunAsync(Measure, TimeSpan.FromSeconds(5), time);
+    }
 
     /// <inheritdoc />
     public Task<NodeLoad?> MeasureAsync(IReadOnlyList<RunningGuest> guests) =>

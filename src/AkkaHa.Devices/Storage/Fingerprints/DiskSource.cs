@@ -7,6 +7,9 @@ internal enum DiskRole
     Written,
     ReadOnly,
     Backing,
+
+    /// <summary>A directory of the host that is mounted into the guest.</summary>
+    Directory,
 }
 
 /// <summary>A file or device that a start would open.</summary>

@@ -14,6 +14,10 @@ internal sealed class FingerprintReader(
     // Ends a chain of backing files that loops.
     private const int MaxFiles = 2000;
 
+    // Their sources name a server, and so mean the same data on every host.
+    private static readonly string[] NetworkFileSystems =
+        ["nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.glusterfs", "fuse.sshfs"];
+
     private readonly DiskBindings _bindings = new(storages, mounts, groups);
 
     /// <summary>Null if a disk that the guest writes is missing, and with it the list of its backing files.</summary>
@@ -22,11 +26,21 @@ internal sealed class FingerprintReader(
         var (queue, names) = (new Queue<DiskSource>(sources), new HashSet<string>());
         List<DiskFingerprint> found = [];
         List<DiskDefinition> written = [.. DiskUse.WrittenFiles(guest.Running)];
+        string? localDirectory = null;
         while (queue.TryDequeue(out var source) && names.Count < MaxFiles)
         {
             // QEMU reaches a network disk itself.
             if (source.Path is not (null or ['/', ..]) || !names.Add(source.Name))
                 continue;
+            if (source.Role == DiskRole.Directory)
+            {
+                if (OfDirectory(source) is { } shared)
+                    found.Add(shared);
+                else
+                    localDirectory ??= source.Name;
+                continue;
+            }
+
             if (Of(source) is not { } disk)
                 return null;
             if (!IsCovered(guest, source, disk) || guest.Data.Disks.Find(disk.Name) is not null)
@@ -37,7 +51,24 @@ internal sealed class FingerprintReader(
                 NamedBy(source, path).ForEach(queue.Enqueue);
         }
 
-        return new GuestDisks([.. found]) { BoundBecause = BindingOf(guest, written) };
+        var ofDirectory = localDirectory is null
+            ? null
+            : $"Its bind mount {localDirectory} is not on a share that both hosts mount. If all hosts have the same "
+                + "data there, mark it with shared=1.";
+        return new GuestDisks([.. found]) { BoundBecause = BindingOf(guest, written) ?? ofDirectory };
+    }
+
+    /// <summary>Null if the directory is missing, or only this host's.</summary>
+    private DiskFingerprint? OfDirectory(DiskSource source)
+    {
+        if (LibC.RealPath(source.Path!) is not { } real)
+            return null;
+        if (PlaceOn(StorageOf(real), source.Name, real) is { } place)
+            return place;
+        if (Mount.Holding(real, mounts) is not { } mount || !NetworkFileSystems.Contains(mount.Type))
+            return null;
+        var belowMount = real[mount.Point.TrimEnd('/').Length..];
+        return new(source.Name, FingerprintKind.Place, mount.Origin.TrimEnd('/') + belowMount);
     }
 
     // A driver's own binding is left to it: the other nodes can lift that one while the guest's node is down.

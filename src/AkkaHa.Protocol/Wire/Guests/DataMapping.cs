@@ -51,11 +51,17 @@ internal static class DataMapping
     {
         Series = { data.Series.ToDictionary(each => each.Key, each => Write(each.Value)) },
         Disks = Write(data.Disks),
+        NeededMemoryMib = data.NeededMemoryMib ?? 0,
+        RanAtTicks = data.RanAt?.UtcTicks ?? 0,
     };
 
     public static GuestData Read(GuestDataPb? wire) => wire is null ? GuestData.Unknown : new(
         wire.Series.ToImmutableSortedDictionary(each => each.Key, each => Read(each.Value), StringComparer.Ordinal),
-        Read(wire.Disks));
+        Read(wire.Disks))
+    {
+        NeededMemoryMib = wire.NeededMemoryMib > 0 ? wire.NeededMemoryMib : null,
+        RanAt = TimeMapping.Time(wire.RanAtTicks != 0, wire.RanAtTicks),
+    };
 
     private static DiskFingerprintPb Write(DiskFingerprint disk) =>
         new() { Name = disk.Name, Kind = (int)disk.Kind, Value = disk.Value, Storage = disk.Storage };

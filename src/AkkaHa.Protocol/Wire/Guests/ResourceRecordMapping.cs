@@ -40,6 +40,7 @@ internal static class ResourceRecordMapping
             NewlyWanted = resource.IsNewlyWanted,
             StartPermit = resource.HasStartPermit,
             SavedMemory = resource.HasSavedMemory,
+            ForcedOn = resource.ForcedOn?.Value ?? "",
             Suspicion = resource.Suspicion is { } suspicion ? Write(suspicion) : null,
             StartInDoubt = resource.IsStartInDoubt,
         };
@@ -128,6 +129,7 @@ internal static class ResourceRecordMapping
         IsNewlyWanted = wire.NewlyWanted,
         HasStartPermit = wire.StartPermit,
         HasSavedMemory = wire.SavedMemory,
+        ForcedOn = wire.ForcedOn == "" ? null : ModelMapping.Node(wire.ForcedOn),
         Suspicion = wire.Suspicion is { } suspicion ? Read(suspicion) : null,
         DisksSeenAt = TimeMapping.Time(wire.HasDisksSeenAtTicks, wire.DisksSeenAtTicks),
         BackupFiles = [.. wire.BackupFiles],
@@ -139,7 +141,7 @@ internal static class ResourceRecordMapping
 
     private static SuspicionPb Write(Suspicion suspicion)
     {
-        var wire = new SuspicionPb { AwaitsProof = suspicion.AwaitsProof };
+        var wire = new SuspicionPb { AwaitsProof = suspicion.AwaitsProof, Pauses = suspicion.Pauses };
         wire.Hosts.AddRange(suspicion.Hosts.Select(host => host.Value));
         if (suspicion.RecoveredAt is { } at)
             wire.RecoveredAtTicks = at.UtcTicks;
@@ -150,5 +152,6 @@ internal static class ResourceRecordMapping
     {
         RecoveredAt = TimeMapping.Time(wire.HasRecoveredAtTicks, wire.RecoveredAtTicks),
         AwaitsProof = wire.AwaitsProof,
+        Pauses = wire.Pauses,
     };
 }

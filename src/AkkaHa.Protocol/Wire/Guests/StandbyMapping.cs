@@ -15,6 +15,8 @@ internal static class StandbyMapping
             Doubts = { status.Doubts.ToDictionary(guest => $"{guest.Key}", guest => guest.Value) },
             Supplies = { status.Supplies.ToDictionary() },
             CannotVote = status.CannotVote,
+            Lacks = { status.Lacks.ToDictionary(guest => $"{guest.Key}", guest => guest.Value) },
+            Memory = status.Memory is { } memory ? Write(memory) : null,
         };
         if (status.CheckAge is { } age)
             wire.CheckAgeTicks = age.Ticks;
@@ -28,6 +30,8 @@ internal static class StandbyMapping
         Supplies = wire.Supplies.ToImmutableSortedDictionary(StringComparer.Ordinal),
         CheckAge = wire.HasCheckAgeTicks ? TimeSpan.FromTicks(wire.CheckAgeTicks) : null,
         CannotVote = wire.CannotVote,
+        Lacks = wire.Lacks.ToImmutableSortedDictionary(guest => ResourceId.Parse(guest.Key), guest => guest.Value),
+        Memory = wire.Memory is { } memory ? Read(memory) : null,
     };
 
     public static ForeignLoadPb Write(ForeignLoad load) => new()
@@ -71,4 +75,18 @@ internal static class StandbyMapping
 
     private static ForeignGuest Read(ForeignGuestPb wire) =>
         new(ModelMapping.Uuid(wire.Uuid), wire.MemoryMib, wire.Cpus) { Claims = Read(wire.Claims) };
+
+    private static MemoryUsePb Write(MemoryUse use) => new()
+    {
+        AvailableMib = use.AvailableMib,
+        GuestsMib = { use.GuestsMib.ToDictionary(guest => $"{guest.Key}", guest => guest.Value) },
+        AllowsOvercommit = use.AllowsOvercommit,
+    };
+
+    private static MemoryUse Read(MemoryUsePb wire) => new(
+        wire.AvailableMib,
+        wire.GuestsMib.ToImmutableSortedDictionary(guest => ResourceId.Parse(guest.Key), guest => guest.Value))
+    {
+        AllowsOvercommit = wire.AllowsOvercommit,
+    };
 }

@@ -84,6 +84,7 @@ internal static class NodeMapping
             Electorate = m.Electorate?.ToWire(),
             Committed = m.Committed?.ToWire(),
             HasNoVote = m.HasNoVote,
+            IsDamaged = m.IsDamaged,
             YourReplica = m.YourReplica.ToWire(),
         };
         foreach (var (key, value) in m.Agreement.Values)
@@ -97,6 +98,7 @@ internal static class NodeMapping
             Electorate = m.Electorate?.FromWire(),
             Committed = m.Committed?.FromWire(),
             HasNoVote = m.HasNoVote,
+            IsDamaged = m.IsDamaged,
             YourReplica = m.YourReplica.IsEmpty ? Guid.Empty : ModelMapping.Uuid(m.YourReplica),
             Agreement = new Agreement(m.Settings.ToImmutableSortedDictionary(StringComparer.Ordinal)),
         };

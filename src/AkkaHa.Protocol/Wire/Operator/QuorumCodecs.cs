@@ -84,6 +84,8 @@ internal static class QuorumCodecs
             Heard = v.IsHeard,
             Arbiter = v.IsArbiter,
             Replica = v.Replica,
+            Damaged = v.IsDamaged,
+            Intact = v.IsIntact,
         }));
         return wire;
     }
@@ -98,6 +100,13 @@ internal static class QuorumCodecs
         WaitsFor = w.WaitsFor,
         Resolver = w.Resolver,
         OwnReplica = w.OwnReplica,
-        Voters = [.. w.Voters.Select(v => new VoterStatus(ModelMapping.Node(v.Node), v.Heard, v.Arbiter, v.Replica))],
+        Voters =
+        [
+            .. w.Voters.Select(v => new VoterStatus(ModelMapping.Node(v.Node), v.Heard, v.Arbiter, v.Replica)
+            {
+                IsDamaged = v.Damaged,
+                IsIntact = v.Intact,
+            }),
+        ],
     };
 }

@@ -144,7 +144,14 @@ internal static class CommandMapping
         {
             AdoptGuest = new AdoptGuestPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Token = c.Token.ToWire() },
         },
-        ParkResource c => new LogCommandPb { ParkResource = new ParkResourcePb { Id = c.Id.ToString(), Reason = c.Reason } },
+        ParkResource c => new LogCommandPb
+        {
+            ParkResource = new() { Id = c.Id.ToString(), Reason = c.Reason, RetryAtTicks = c.RetryAt?.UtcTicks ?? 0 },
+        },
+        StartOnNode c => new LogCommandPb
+        {
+            StartOnNode = new() { Id = c.Id.ToString(), Node = c.Node.Value, Accepts = c.Accepts },
+        },
         RetryError c => new LogCommandPb { RetryError = new RetryErrorPb { Id = c.Id.ToString(), DueTicks = c.Due.UtcTicks } },
         EndRequest c => new LogCommandPb { EndRequest = new EndRequestPb { Id = c.Id.ToString(), UntilTicks = c.Until.UtcTicks } },
         BeginWait c => new LogCommandPb { BeginWait = new BeginWaitPb { Id = c.Id.ToString(), AtTicks = c.At.UtcTicks } },
@@ -335,7 +342,12 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.AdoptGuest => new AdoptGuest(
             ResourceId.Parse(wire.AdoptGuest.Id), wire.AdoptGuest.Session.FromWire(), wire.AdoptGuest.Token.FromWire()),
         LogCommandPb.CommandOneofCase.ParkResource =>
-            new ParkResource(ResourceId.Parse(wire.ParkResource.Id), wire.ParkResource.Reason),
+            new ParkResource(ResourceId.Parse(wire.ParkResource.Id), wire.ParkResource.Reason)
+            {
+                RetryAt = TimeMapping.Time(wire.ParkResource.RetryAtTicks != 0, wire.ParkResource.RetryAtTicks),
+            },
+        LogCommandPb.CommandOneofCase.StartOnNode => new StartOnNode(
+            ResourceId.Parse(wire.StartOnNode.Id), ModelMapping.Node(wire.StartOnNode.Node), wire.StartOnNode.Accepts),
         LogCommandPb.CommandOneofCase.RetryError =>
             new RetryError(ResourceId.Parse(wire.RetryError.Id), TimeMapping.Time(wire.RetryError.DueTicks)),
         LogCommandPb.CommandOneofCase.EndRequest =>

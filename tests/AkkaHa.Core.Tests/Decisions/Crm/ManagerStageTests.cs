@@ -9,7 +9,7 @@ public sealed class ManagerStageTests
         "hand-overs, feature level, exemptions, initial policy, zones, nodes, "
         + "audit, lifecycle, starts, data, storage failures, "
         + "evacuation, uplink repair, rule repair, failback, "
-        + "boot facts, stopped rolling, drills",
+        + "boot facts, stopped rolling, drills, usage",
         string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
 
     [Fact]

@@ -82,7 +82,7 @@ public class PowerRequestTests
 
     [Theory]
     [InlineData(ProofKind.Device, true)]
-    [InlineData(ProofKind.Bound, true)]
+    [InlineData(ProofKind.Bound, false)]
     [InlineData(ProofKind.Operator, false)]
     internal void Policy_powers_a_fenced_node_on_once_unless_an_operator_took_it_down(ProofKind kind, bool isSwitchedOn)
     {

@@ -26,12 +26,11 @@ public class ForcedMoveTests
     }
 
     [Fact]
-    public void A_live_migration_to_a_quarantined_node_requires_force()
+    public void A_live_migration_to_a_quarantined_node_needs_no_force()
     {
         Give(_cluster.State.Nodes[Cluster.Node(3)] with { IsQuarantined = true });
 
-        Assert.Contains("to end its quarantine. Use --force to move it anyway", Refusal(3), StringComparison.Ordinal);
-        Assert.Null(Refusal(3, force: true));
+        Assert.Null(Refusal(3));
     }
 
     [Fact]

@@ -116,6 +116,27 @@ public sealed class ReplicaTests
         Assert.Equal(returns, commands.Any());
     }
 
+    [Theory]
+    [InlineData(0, "pve2")]
+    [InlineData(2, null)]
+    public void After_a_power_cut_of_the_site_a_replica_ages_only_while_its_guest_ran(int hoursRun, string? node)
+    {
+        _cluster.Give(new RaiseFeatureLevel(FeatureLevel.Current));
+        Replicate(5, 10, rpo: null);
+        _cluster.Clock += TimeSpan.FromHours(hoursRun);
+        _cluster.Run();
+
+        _cluster.Clock += TimeSpan.FromHours(5);
+        _cluster.Give(new LoseNode(_cluster.State.Nodes[Cluster.Node(1)].Admitted!.Value, "it was never seen")
+        {
+            At = _cluster.Clock,
+            IsUntimed = true,
+        });
+        _cluster.SwitchOff(1);
+
+        Assert.Equal(node, _cluster.Run().Where(1));
+    }
+
     private void Replicate(int secondMinutes, int thirdMinutes, int? rpo)
     {
         var guest = Cluster.Definition(1) with

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Rules;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Rules;
@@ -32,6 +33,36 @@ public class RuleRepairTests
         cluster.Run();
 
         Assert.All(Enumerable.Range(1, 3), vm => Assert.Equal("pve2", cluster.Where(vm)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_first_resource_gives_way_if_the_second_cannot(bool isIgnored)
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Run();
+        if (isIgnored)
+            cluster.Give(new SetRequested(Cluster.Vm(2), RequestedState.Ignored));
+        else
+            cluster.Amend = report =>
+                report with { CannotRun = report.CannotRun.Add(Cluster.Vm(2), "it lacks a bridge") };
+
+        cluster.Give(new PutAffinity(Cluster.Rule("apart", AffinityKind.Apart, true, 1, 2)));
+
+        Assert.Equal("pve2", cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void A_guest_of_a_second_driver_without_migration_is_restarted_elsewhere()
+    {
+        var scripted = Cluster.Definition(2) with { Driver = new(DriverDefinition.Exec) };
+        var cluster = new Cluster(3).Add(1, on: 1).Add(2, scripted, on: 1).Run();
+        cluster.Give(new RaiseFeatureLevel(FeatureLevel.Current));
+        cluster.Give(new PutAffinity(Cluster.Rule("apart", AffinityKind.Apart, true, 1, 2)));
+
+        var move = Assert.Single(RuleRepair.Decide(cluster.State, cluster.Seen(), cluster.Settings));
+
+        Assert.Equal((scripted.Id, MoveKind.Relocate), (move.Id, MoveRefusals.KindOf(cluster.State, move)));
     }
 
     [Fact]

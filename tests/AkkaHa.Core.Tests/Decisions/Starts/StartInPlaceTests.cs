@@ -64,14 +64,14 @@ public sealed class StartInPlaceTests
     }
 
     [Fact]
-    public void A_guest_that_cannot_fail_over_names_the_setting()
+    public void A_guest_that_cannot_fail_over_names_the_lack_of_memory()
     {
         _cluster.Add(1, on: 1).Run();
         Fill(1, 2, 3);
 
         var problem = Assert.Single(_cluster.VerdictProblems());
 
-        Assert.Contains("memory-overcommit", problem.Text, StringComparison.Ordinal);
+        Assert.Contains("MiB of memory free", problem.Text, StringComparison.Ordinal);
         _cluster.Kill(1);
         Assert.Null(_cluster.Run().Where(1));
     }

@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
@@ -80,6 +82,48 @@ public sealed class GuestDevicesTests : IDisposable
 
         Assert.Equal([new("TCP port 5907"), new("devices of the PCI mapping nic", 2)], claims.All.ToList());
         Assert.Equal(2, driver.Supplies([])["devices of the PCI mapping nic"]);
+    }
+
+    [Theory]
+    [InlineData("usb0: host=1050:0407,usb3=1", null)]
+    [InlineData("usb0: host=0x046D:0xC52B", "the USB device 046d:c52b (usb0)")]
+    public async Task A_USB_device_by_its_model_ties_no_guest_to_its_host(string config, string? lack)
+    {
+        await using var driver = Driver("vm:1", config);
+        VmDefinition guest = new(ResourceId.Vm(1), Guid.Empty, []);
+
+        Assert.Empty(await driver.CheckAsync([guest]));
+
+        Assert.Null(Assert.Single(await driver.FindAsync(new HashSet<Guid>())).Obstacle);
+        Assert.Equal(lack, driver.Lacks.GetValueOrDefault(guest.Id));
+        Assert.Contains(guest.Id, await driver.CheckLiveMovesAsync([guest]));
+    }
+
+    [Fact]
+    public async Task A_USB_port_ties_its_guest_because_another_host_has_another_device_there()
+    {
+        await using var driver = Driver("vm:1", "usb0: host=1-2");
+
+        Assert.Contains("a device of one host", Assert.Single(await driver.FindAsync(new HashSet<Guid>())).Obstacle);
+    }
+
+    [Theory]
+    [InlineData("nfs4", "10.0.0.5:/export", "10.0.0.5:/export/www")]
+    [InlineData("nfs4", "10.0.0.6:/other", "10.0.0.6:/other/www")]
+    [InlineData("ext4", "/dev/sda2", null)]
+    public async Task A_bind_mount_is_identified_by_its_share_or_binds_its_container(
+        string type, string source, string? data)
+    {
+        Write("nas/www/index", "");
+        await using var driver = Driver("ct:1", "mp0: /nas/www,mp=/data");
+        var guest = Assert.Single(await driver.FindAsync(new HashSet<Guid>())).Definition;
+        var sources = await ((IDiskSources)driver.Definitions!).BeginListing()(guest);
+        var reader = new FingerprintReader([], [new("1", _host["nas"], type, source, "/")], [], new(_host.Path));
+
+        var found = reader.Read(new(guest, RequestedState.Started, ActualState.Started), sources!)!;
+
+        Assert.Null(guest.Driver!.BoundBecause);
+        Assert.Equal((data, data is null), (found.Find("/nas/www")?.Value, found.BoundBecause is not null));
     }
 
     private ProxmoxHypervisor Driver(string id, string config)
