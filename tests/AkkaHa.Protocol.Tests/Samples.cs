@@ -642,7 +642,8 @@ internal static class Samples
         new QuorumStatus
         {
             AnsweredBy = _pve1, ClusterId = _uuid, Electorate = _electorate, IsQuorate = true, Votes = 2, WaitsFor = "a majority",
-            Resolver = "all well", OwnReplica = "sound", Voters = [new VoterStatus(_pve2, true, true, "match 5")],
+            Resolver = "all well", OwnReplica = "sound",
+            Voters = [new VoterStatus(_pve2, true, true, "match 5") { IsDamaged = true, IsIntact = true }],
         },
         VotersRequest.Instance,
         new VotersReply(ImmutableSortedDictionary<NodeName, string>.Empty.Add(_pve1, "match 5"), "nothing") { Silent = [_pve1] },

@@ -123,6 +123,8 @@ public sealed class ReplicaTests
     {
         _cluster.Give(new RaiseFeatureLevel(FeatureLevel.Current));
         Replicate(5, 10, rpo: null);
+        _cluster.Operate(1, 1, operation: null);
+        _cluster.Run();
         _cluster.Clock += TimeSpan.FromHours(hoursRun);
         _cluster.Run();
 
