@@ -5,6 +5,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Oracles;
@@ -126,10 +127,18 @@ internal sealed class LogOracle(OracleBoard board)
         if (index >= _committed.Count)
             board.Violated("S4", FormattableString.Invariant(
                 $"{command.Describe()} was acknowledged as entry {index}, which no majority of the voters has on disk."));
-        else if (AsGiven(_committed[(int)index].Command).ToString() != AsGiven(command).ToString())
+        else if (!Fulfills(_committed[(int)index].Command, command))
             board.Violated("S4", FormattableString.Invariant(
                 $"{command.Describe()} was acknowledged as entry {index}, but that is {_committed[(int)index].Describe()}."));
     }
+
+    // The relocation of a guest that waits for a node is committed as its start there.
+    private static bool Fulfills(LogCommand committed, LogCommand given) => (committed, given) switch
+    {
+        (StartOnNode start, MoveResource { Kind: MoveKind.Relocate } move) =>
+            (start.Id, start.Node) == (move.Id, move.Target),
+        _ => AsGiven(committed).ToString() == AsGiven(given).ToString(),
+    };
 
     // Clears the fields that the CRM fills in.
     private static LogCommand AsGiven(LogCommand command) => command switch

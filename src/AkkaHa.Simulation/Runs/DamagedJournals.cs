@@ -24,7 +24,8 @@ internal static class DamagedJournals
         plan = plan with { ChecksJournals = true };
         if (isDamaged && losesVotes)
             return plan with { Faults = plan.Faults.RemoveAll(fault => Kinds.Contains(fault.Kind)) };
-        if (losesVotes || plan.IsQuietDay || !options.Faults.IsEmpty || !chance.Is(Share))
+        // A majority that is dead or damaged needs an operator.
+        if (losesVotes || plan.IsQuietDay || plan.IsUnattended || !options.Faults.IsEmpty || !chance.Is(Share))
             return plan;
         var faults = Enumerable.Range(0, chance.Between(1, 6)).Select(_ => new Fault(
             chance.Of(Kinds),
