@@ -21,6 +21,7 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     private readonly Lock _state = new();
     private readonly SortedDictionary<NodeName, LinkHealth> _health = [];
     private readonly SortedDictionary<NodeName, (bool First, bool Second)> _reported = [];
+    private readonly Dictionary<NodeName, string?> _reportedFaults = [];
     private readonly LinkProbe[] _probes;
     private readonly CancellationTokenSource _stop = new();
     private readonly long _origin;
@@ -279,6 +280,7 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
                 _report(Sentence(peer, up));
         }
 
+        ReportFaultOfFirstLink(peer, PortOf(pair.First));
         if (after.Choice == before.Choice)
             return;
         var problem = after.Choice == LinkChoice.Second
@@ -295,11 +297,22 @@ internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
         lock (_state)
             _health[peer] = _health[peer] with { Choice = after.Choice };
-        if (_probes[0].Grades.Of(PortOf(pair.First)) == LinkGrade.Degraded)
-            _report($"The first link to {peer} is slow or loses frames.");
-        else if (_probes[0].Grades.Sizes.LostSize(PortOf(pair.First)) is { } mtu)
-            _report(FormattableString.Invariant($"The first link to {peer} loses frames of its MTU, {mtu} bytes."));
         _report($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
+    }
+
+    // Apart from the change of route, which the peer may have requested before this node saw the fault.
+    private void ReportFaultOfFirstLink(NodeName peer, IPEndPoint address)
+    {
+        var grades = _probes[0].Grades;
+        var fault = (grades.Of(address), grades.Sizes.LostSize(address)) switch
+        {
+            (LinkGrade.Degraded, _) => "is slow or loses frames",
+            (_, { } mtu) => FormattableString.Invariant($"loses frames of its MTU, {mtu} bytes"),
+            _ => null,
+        };
+        if (fault is not null && fault != _reportedFaults.GetValueOrDefault(peer))
+            _report($"The first link to {peer} {fault}.");
+        _reportedFaults[peer] = fault;
     }
 
     private static string Sentence(NodeName peer, (bool First, bool Second) up) => up switch
