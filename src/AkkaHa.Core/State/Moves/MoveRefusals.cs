@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.State.Moves;
 
@@ -67,8 +68,7 @@ internal static class MoveRefusals
 
     /// <summary>A node reports only what its first driver can do, and scripts never migrate a guest.</summary>
     public static bool IsScripted(ClusterState state, ResourceRecord guest) =>
-        state.FeatureLevel >= FeatureLevel.Release07
-        && guest.Definition.Driver?.Name is DriverDefinition.Exec or DriverDefinition.Ocf;
+        state.FeatureLevel >= FeatureLevel.Release07 && DriverCapabilities.Of(guest.Definition.Driver).NeverMigrates;
 
     private static string? TargetRefusal(ClusterState state, MoveResource command) =>
         !state.Nodes.TryGetValue(command.Target, out var target)
