@@ -70,7 +70,8 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
                 && !Writers().Contains(id)
                 && !ProblemList.Of(status).Exists(p => p.Subject == $"{id}" || p.Subject == shown.Node?.Value))
                 board.Violated("L3", $"{id} has not written for a minute, and no problem names it or its node. "
-                    + $"It is shown as {shown.Actual} on {shown.Node}: {shown.Reason}");
+                    + $"It is shown as {shown.Actual} on {shown.Node}: {shown.Reason}. The problems: "
+                    + string.Join("; ", ProblemList.Of(status).Select(p => $"{p.Subject}: {p.Text}")));
         }
     }
 

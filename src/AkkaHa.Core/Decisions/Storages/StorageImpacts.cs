@@ -49,12 +49,15 @@ internal static class StorageImpacts
 
         var hasError = report is { HasDiskError: true };
         // A guest whose driver counts no errors shares the fate of the mount or device that it uses.
-        var mayHideErrors = report is not { ShowsWriteErrors: true } && contact == StorageContact.Unknown;
+        var countsErrors = report is { ShowsWriteErrors: true };
+        var mayHideErrors = !countsErrors && contact == StorageContact.Unknown;
         if ((contact == StorageContact.CutOff && failed.Count > 0)
             || overdue.Exists(storage => hasError || (mayHideErrors && storage.Fault == StorageFault.IoError)))
             return StorageImpact.Lost;
 
-        var seemsUnaffected = contact == StorageContact.Answered
+        // The answers on its connection may be errors too.
+        var mayGetErrors = !countsErrors && failed.Exists(storage => storage.Fault == StorageFault.IoError);
+        var seemsUnaffected = (contact == StorageContact.Answered && !mayGetErrors)
             || (contact == StorageContact.Unknown && storages.TrueForAll(s => s.Fault == StorageFault.Refused));
         return seemsUnaffected && !hasError ? StorageImpact.None : StorageImpact.Tolerated;
     }

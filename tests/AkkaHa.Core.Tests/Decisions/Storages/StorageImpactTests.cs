@@ -31,6 +31,7 @@ public sealed class StorageImpactTests
     [InlineData("Ceph has blocked the whole host", Image, StorageFault.Refused, "answered failing", Killed)]
     [InlineData("the mount fails, and the guest has met no error", File, StorageFault.IoError, "", Waits)]
     [InlineData("the mount fails under a script's guest", File, StorageFault.IoError, "uncounted", Killed)]
+    [InlineData("its export may answer with errors", Image, StorageFault.IoError, "answered uncounted", Waits)]
     [InlineData("the guest has gone read-only", File, StorageFault.IoError, "error", Killed)]
     [InlineData("the error has paused the guest", File, StorageFault.IoError, "paused", Killed)]
     [InlineData("a soft mount fails slower than the probe waits", File, StorageFault.Hang, "failing", Killed)]
