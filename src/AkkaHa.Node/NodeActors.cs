@@ -39,7 +39,7 @@ internal static class NodeActors
         var bootstrap = system.ActorOf(props.Bootstrap(membership, marks), ActorNames.Bootstrap);
         if (node.Voters.Contains(node.Self) && !node.IsArbiter)
         {
-            system.ActorOf(
+            var manager = system.ActorOf(
                 ClusterSingletonManager.Props(
                     props.Crm(replica, membership, events),
                     PoisonPill.Instance,
@@ -48,6 +48,7 @@ internal static class NodeActors
                         .WithRole(ResolverActor.CrmRole)
                         .WithRemovalMargin(RemovalMargin)),
                 ActorNames.CrmManager);
+            manager.Tell(new FSMBase.SubscribeTransitionCallBack(bootstrap));
         }
 
         var settings = ClusterSingletonProxySettings.Create(system)

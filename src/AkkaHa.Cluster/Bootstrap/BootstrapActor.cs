@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Cluster.Tools.Singleton;
 using Akka.Event;
 using Akka.Remote;
 using AkkaHa.Cluster.ConfigSync;
@@ -92,9 +93,8 @@ internal sealed class BootstrapActor : TimedActor
         {
             if (Now < _refusedUntil.GetValueOrDefault(question.Node))
                 return;
-            var isLeaving = _cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
             var uid = _cluster.SelfUniqueAddress.Uid;
-            var standing = _formation.Standing(_view.Members, _view.Reachable, isLeaving);
+            var standing = _formation.Standing(_view.Members, _view.Reachable, IsLeaving);
             Sender.Tell(new FormationAnswer(_node.Self, uid, standing, Votes.Version.Generation)
             {
                 Electorate = _formation.Told,
@@ -157,12 +157,20 @@ internal sealed class BootstrapActor : TimedActor
         });
         Receive<ClusterEvent.CurrentClusterState>(CheckLevels);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
+        Receive<FSMBase.CurrentState<ClusterSingletonState>>(_ => { });
+        Receive<FSMBase.Transition<ClusterSingletonState>>(transition =>
+        {
+            if (transition.To == ClusterSingletonState.End && _stay is not null)
+                _stay = _stay with { HandedOverAt = Now };
+        });
         Receive<BootstrapStatusRequest>(_ => Sender.Tell(Status()));
     }
 
     private FormationStanding Standing => _formation.Standing(_view.Members, _view.Reachable);
 
     private bool IsQuorate => Standing == FormationStanding.Quorate;
+
+    private bool IsLeaving => _cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
 
     private Electorate Votes => _formation.Electorate;
 
@@ -183,7 +191,8 @@ internal sealed class BootstrapActor : TimedActor
         {
             ReportStalledOutsiders();
             AskOthers();
-            Stay(_stay.Watch(IsQuorate, Votes, _settings.QuorumTimeout, Now));
+            var (next, end) = _stay.Watch(IsQuorate, Votes, _settings.QuorumTimeout, Now);
+            Stay((next, end ?? next.WatchHandOver(IsLeaving, Now)));
             return;
         }
 

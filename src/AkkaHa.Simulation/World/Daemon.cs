@@ -95,6 +95,10 @@ internal sealed class Daemon
         _system?.EventStream.Publish(new SettingsReloaded(HasNewFenceDevices: true));
     }
 
+    /// <summary>Delivers a message to a top-level actor, as if from a node that no longer answers.</summary>
+    public void Tell(string actor, object message) =>
+        _system!.ActorSelection($"/user/{actor}").Tell(message, _system.DeadLetters);
+
     public void EndIncarnation() => CoordinatedShutdown.Get(_system!).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
     public void Kill() => _process.Kill();

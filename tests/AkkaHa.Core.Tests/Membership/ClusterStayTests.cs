@@ -36,6 +36,19 @@ public sealed class ClusterStayTests
         Assert.Equal("has not received the voters that other nodes report; leaving the cluster to rejoin", end);
     }
 
+    [Theory]
+    [InlineData(false, 6, false)]
+    [InlineData(false, 8, true)]
+    [InlineData(true, 60, false)]
+    public void A_node_that_has_handed_the_CRM_over_rejoins_unless_it_is_leaving(bool isLeaving, int now, bool rejoins)
+    {
+        var stay = new ClusterStay(Second(0));
+
+        Assert.Null(stay.WatchHandOver(isLeaving, Second(now)));
+        Assert.Equal(
+            rejoins, (stay with { HandedOverAt = Second(5) }).WatchHandOver(isLeaving, Second(now)) is not null);
+    }
+
     private static Electorate Votes(long generation) => new(new ConfigurationVersion(generation, 0), [new("pve1"), new("pve2"), new("pve3")]);
 
     private static TimeSpan Second(int number) => TimeSpan.FromSeconds(number);
