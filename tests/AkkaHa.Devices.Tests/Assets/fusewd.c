@@ -5,6 +5,7 @@
  * a close after 'V' disarms it, any other close feeds it, as in Linux.
  * MOUNTPOINT/state reads "armed N", "disarmed N" or "fired N": N is how often it was fed.
  * -i or FUSEWD_IDENTITY names the driver that it passes for.
+ * With FUSEWD_COUNTS=2 it expires after twice its timeout, as Intel's chipsets do.
  * An iLO has a pretimeout of 9 s, and IPMI announces no options.
  * While the file MOUNTPOINT.fails exists, keepalives fail, and while MOUNTPOINT.blocks exists, they block. */
 #define FUSE_USE_VERSION 35
@@ -22,7 +23,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int armed, fired, opened, magic, timeout = 60, magic_close = WDIOF_MAGICCLOSE;
 static double last;
 static long feeds;
-static int pretimeout;
+static int pretimeout, counts = 1;
 static const char *command, *mountpoint, *identity = "FUSE emulated";
 
 static double now(void)
@@ -174,7 +175,7 @@ static void *tick(void *unused)
         int expired = 0;
         nanosleep(&pause, NULL);
         pthread_mutex_lock(&lock);
-        if (armed && now() - last > timeout - pretimeout) {
+        if (armed && now() - last > counts * timeout - pretimeout) {
             armed = 0;
             fired = expired = 1;
         }
@@ -202,6 +203,7 @@ int main(int argc, char **argv)
     if (argc < 3)
         return 2;
     identity = getenv("FUSEWD_IDENTITY") ?: identity;
+    counts = atoi(getenv("FUSEWD_COUNTS") ?: "1");
     for (int i = 3; i < argc; i++) {
         if (!strcmp(argv[i], "-i") && i + 1 < argc)
             identity = argv[++i];
