@@ -149,7 +149,14 @@ internal sealed class NodeStages(
         _problems.Add(() => links?.ProblemsOf(settings.Node) ?? probe!.ProblemsOf(settings.Node));
         _onReload.Add(next => probe?.SetPeers(DeviceFactory.PeersOf(next)));
         _onReload.Add(next => links?.SetPeers(next.Network.Links(next.Self, next.Nodes.Values)!.Peers));
-        _context.Add(context => context with { Witness = (ILinkWitness?)links ?? probe });
+        var witness = (ILinkWitness?)links ?? probe!;
+        _context.Add(context => context with { Witness = witness });
+
+        var peers = DeviceFactory.PeersOf(settings);
+        var connections = new ConnectionMonitor(settings.Node, witness, devices.HostProbe(settings).IsBlockedAsync);
+        _ = connections.RunAsync(() => peers, time, stop);
+        _problems.Add(() => connections.Problems);
+        _onReload.Add(next => peers = DeviceFactory.PeersOf(next));
     }
 
     private async Task CheckHostAsync()

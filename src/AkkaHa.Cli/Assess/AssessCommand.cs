@@ -65,6 +65,15 @@ internal static class AssessCommand
         return command;
     }
 
+    /// <summary>Assesses the failure of each host of this host's cluster.</summary>
+    public static async Task<Report> OfOwnClusterAsync(CancellationToken stop)
+    {
+        using var connector = new HostConnector(new(), canAsk: false, isInstalled: true);
+        var (cluster, manager) = await new ClusterReader(host => connector.ConnectAsync(host, stop), new([]), _ => { })
+            .ReadAsync([Dns.GetHostName()]).ConfigureAwait(false);
+        return Assessment.Of(cluster with { Now = SystemClock.Instance.GetUtcNow() }, manager, []);
+    }
+
     public static ZoneMap ZonesOf(IEnumerable<string> options)
     {
         Dictionary<NodeName, ZoneName> labels = [];

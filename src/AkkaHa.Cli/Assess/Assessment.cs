@@ -85,6 +85,9 @@ internal sealed partial class Assessment
                 FromReplica = outcome.Target is not null && guest.Definition.Driver!.AcceptsDataLoss,
                 Overcommits = failure.Overcommits(guest),
                 TargetWithAkkaHa = verdicts[guest.Id] is { Objection: null } verdict ? verdict.Target?.Value : null,
+                ProblemWithAkkaHa = verdicts[guest.Id] is { State: ProtectionState.Unprotected } lost
+                    ? Clean(guest.Found.Tie ?? guest.Found.Disks.BoundBecause ?? lost.Problem)
+                    : null,
             };
         var isKnown = failure.Hosts.All(host => _cluster.SurveyOf(host) is { Outage: null });
         return new([.. names.Select(name => name.Value)], isKnown, [.. guests]);

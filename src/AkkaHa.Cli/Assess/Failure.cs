@@ -75,7 +75,7 @@ internal sealed class Failure
             Hindrance.On(host, reason, text.TrimEnd('.'), startFails);
 
         if ((guest.Found.Tie ?? guest.Found.Disks.BoundBecause) is { } tie)
-            return new(new(Reasons.CannotStart, null, tie), StartFails: true);
+            return new(new(Reasons.CannotStart, null, tie), StartFails: !guest.Found.MayStartAnyway);
         if (!_model.Seen.Reports.TryGetValue(host, out var report))
             return Found(Reasons.StandbySilent, "nothing could be checked", startFails: false);
         if (_model.OtherData(guest, host) is { } data)

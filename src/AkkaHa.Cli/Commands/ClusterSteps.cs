@@ -24,7 +24,7 @@ internal abstract class ClusterSteps(
     /// <summary>A command that prints its plan and asks. Its action gets the local daemon, and the question.</summary>
     public static Command Command(
         string name, string description, Option[] options,
-        Func<NodeEndpoint, Func<Task<bool>>, CancellationToken, Task> run)
+        Func<ParseResult, NodeEndpoint, Func<Task<bool>>, CancellationToken, Task> run)
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the steps and change nothing." };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
@@ -32,7 +32,7 @@ internal abstract class ClusterSteps(
         return OperatorCommand.Create(name, description, [], all, parsed => async (_, endpoint, stop) =>
         {
             var questions = Terminal.CanAsk && !parsed.GetValue(yes) ? new Questions(stop) : null;
-            await run(endpoint, async () =>
+            await run(parsed, endpoint, async () =>
             {
                 if (!parsed.GetValue(dryRun))
                 {
@@ -98,7 +98,7 @@ internal abstract class ClusterSteps(
     {
         if (!isUndo)
             stop.ThrowIfCancellationRequested();
-        Print($"on all nodes: {script}");
+        Print($"Running '{script}' on all nodes");
         var nodes = Hosts;
         var outputs = await Task.WhenAll(nodes.Select(async node => await On(node, script).ConfigureAwait(false)))
             .ConfigureAwait(false);
@@ -106,23 +106,25 @@ internal abstract class ClusterSteps(
             PrintResult(node, output);
     }
 
-    /// <summary>Runs a script that may restart the daemon. One node at a time keeps the quorum.</summary>
-    public async Task RestartingOn(string node, string script)
+    /// <summary>Runs a script that may restart the daemon on all nodes. One at a time keeps the quorum.</summary>
+    public async Task Restarting(string script, bool isAtOnce = false)
     {
-        stop.ThrowIfCancellationRequested();
-        var members = await Members().ConfigureAwait(false);
-        Print($"on {node}: {script}");
-        try
+        if (isAtOnce)
         {
-            PrintResult(node, await On(node, script).ConfigureAwait(false));
+            await Rejoining("a node", () => OnAll(script)).ConfigureAwait(false);
+            return;
         }
-        finally
-        {
-            await Until(async () =>
-                    await Members().ConfigureAwait(false) >= members ? null : $"{node} has not rejoined")
-                .ConfigureAwait(false);
-        }
+
+        foreach (var node in Hosts)
+            await RestartingOn(node, script).ConfigureAwait(false);
     }
+
+    /// <summary>Runs a script that may restart the daemon, and waits for that to rejoin.</summary>
+    public Task RestartingOn(string node, string script) => Rejoining(node, async () =>
+    {
+        Print($"Running '{script}' on {node}");
+        PrintResult(node, await On(node, script).ConfigureAwait(false));
+    });
 
     /// <summary>Polls until nothing is missing any more. The daemon may be restarting meanwhile.</summary>
     public async Task Until(Func<Task<string?>> missing)
@@ -145,6 +147,21 @@ internal abstract class ClusterSteps(
                 return;
             if (time.GetElapsedTime(began) >= WaitTimeout)
                 throw new InvalidOperationException($"{text.TrimEnd('.')}. See: akkaha status");
+        }
+    }
+
+    private async Task Rejoining(string who, Func<Task> restart)
+    {
+        stop.ThrowIfCancellationRequested();
+        var members = await Members().ConfigureAwait(false);
+        try
+        {
+            await restart().ConfigureAwait(false);
+        }
+        finally
+        {
+            await Until(async () => await Members().ConfigureAwait(false) >= members ? null : $"{who} has not rejoined")
+                .ConfigureAwait(false);
         }
     }
 

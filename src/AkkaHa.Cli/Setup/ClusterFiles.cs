@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Cli.Commands.Host;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
@@ -66,7 +67,14 @@ internal sealed class ClusterFiles(SetupFiles files)
         if (!settings.Nodes.TryGetValue(invitee, out var peer))
         {
             await request.AddTo(settings).ConfigureAwait(false);
-            peer = SettingsReader.ReadFile(files.Node).Nodes[invitee];
+            var grown = SettingsReader.ReadFile(files.Node);
+            peer = grown.Nodes[invitee];
+            // An arbiter cannot do that for itself. The invitation has the standard output.
+            if (files.IsOfThisHost && peer.IsArbiter && grown.DefaultDriver.Setup is IClusterPlatform platform)
+            {
+                await platform.OpenFirewallAsync(grown.SetupHost() with { Print = Console.Error.WriteLine })
+                    .ConfigureAwait(false);
+            }
         }
         else if (request.Bmc is not null)
         {
@@ -100,6 +108,7 @@ internal sealed class ClusterFiles(SetupFiles files)
             var invitation = new Invitation(invitee, peer.Host, all)
             {
                 Watchdog = watchdog,
+                ServesPlatformCertificate = settings.Self.IsArbiter ? null : PageCertificateOffer.IsAccepted(settings),
                 FreezeTolerance = settings.Timing.IsFreezeToleranceAuto ? null : settings.Timing.FreezeTolerance,
             };
             ProtectOutput();

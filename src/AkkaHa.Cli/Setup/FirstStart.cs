@@ -30,16 +30,19 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
 
     public static bool HasSystemd => Directory.Exists("/run/systemd/system");
 
+    /// <summary>Returns false if the platform's own HA was to be replaced, and still manages the guests.</summary>
     /// <param name="starts">Whether to start the daemon.</param>
     /// <param name="next">The steps to list first, which are for other nodes.</param>
     /// <param name="stop">Cancels waiting. Nothing that was written or started is undone.</param>
-    public async Task Run(bool starts, IEnumerable<string> next, CancellationToken stop)
+    public async Task<bool> Run(bool starts, IEnumerable<string> next, CancellationToken stop)
     {
         var settings = SettingsReader.ReadFile(file);
         var runs = starts && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
-        if (isComplete && Platform(settings)?.TakeOverCommand is [_, ..] takeOver)
-            await Akkaha(stop, [.. takeOver, "--config", file]).ConfigureAwait(false);
+        // Nothing must push its reasons off the screen.
+        if (isComplete && Platform(settings)?.TakeOverCommand is [_, ..] takeOver
+            && await Akkaha(stop, [.. takeOver, "--config", file]).ConfigureAwait(false) != ExitCodes.Ok)
+            return false;
         // The switch may have changed the watchdog's settings.
         settings = SettingsReader.ReadFile(file);
         var incumbent = Platform(settings) is { HasOwnHaGuests: true } platform ? platform.Title : null;
@@ -59,7 +62,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         if (!hasGuests && target is not null && await IsDrillWanted(settings, target.Value).ConfigureAwait(false))
         {
             await Akkaha(stop, drill).ConfigureAwait(false);
-            return;
+            return true;
         }
 
         List<string> steps =
@@ -82,6 +85,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
             Console.WriteLine($"{Environment.NewLine}Next:");
         foreach (var step in steps)
             Console.WriteLine($"  {step}");
+        return true;
     }
 
     private static string[] DrillArguments(NodeSettings settings, NodeName node)
@@ -148,7 +152,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var isDue = !settings.Self.IsArbiter && FreezeSetup.HasHeartbeat(settings);
         while (isDue && saved.Load()?.State.IsPermitted != true && time.GetElapsedTime(began) < _heartbeatTimeout)
             await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false);
-        await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
+        await Akkaha(stop, "doctor", "--brief", "--config", file).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -188,7 +192,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         return false;
     }
 
-    private static async Task<bool> Listens(PeerSettings peer, CancellationToken stop)
+    public static async Task<bool> Listens(PeerSettings peer, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(_connectTimeout);

@@ -19,6 +19,9 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
     /// <summary>The inviting node's, from which timeouts follow that all nodes must share. Null for auto.</summary>
     public TimeSpan? FreezeTolerance { get; init; }
 
+    /// <inheritdoc cref="PageCertificateOffer.InviterServes" />
+    public bool? ServesPlatformCertificate { get; init; }
+
     public string Write() => new JsonObject
     {
         ["invitation"] = Version,
@@ -26,6 +29,7 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
         ["address"] = Address,
         ["watchdog"] = Watchdog?.Write(),
         ["freezeTolerance"] = FreezeTolerance?.TotalSeconds,
+        ["platformCertificate"] = ServesPlatformCertificate,
         ["files"] = new JsonObject(
             Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)Convert.ToBase64String(file.Value)))),
     }.ToJsonString();
@@ -49,6 +53,7 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
                 : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files)
                 {
                     Watchdog = json["watchdog"] is { } watchdog ? InheritedWatchdog.Read(watchdog) : null,
+                    ServesPlatformCertificate = (bool?)json["platformCertificate"],
                     FreezeTolerance = !json.TryGetPropertyValue("freezeTolerance", out var seconds) ? ToleranceOf050
                         : seconds is null ? null : TimeSpan.FromSeconds((double)seconds),
                 };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using static AkkaHa.Node.Hocon.Conversions;
 
@@ -11,6 +12,13 @@ internal sealed class PageCertificateOffer(string directory = "/etc/pve/local")
 {
     // In the order in which pveproxy prefers them.
     private static readonly string[] Names = ["pveproxy-ssl", "pve-ssl"];
+
+    /// <summary>The answer on the node through which this one joins; null if it is not known.</summary>
+    public bool? InviterServes { get; init; }
+
+    /// <summary>Whether a node serves its page with such a certificate.</summary>
+    public static bool IsAccepted(NodeSettings settings) =>
+        settings.Api.Certificate?.CertificateFile.StartsWith("/etc/pve/", StringComparison.Ordinal) == true;
 
     public static Option<bool?> Option() => new("--proxmox-certificate")
     {
@@ -40,7 +48,8 @@ internal sealed class PageCertificateOffer(string directory = "/etc/pve/local")
 
         var setting = $"akkaha.api {{ certificate = {Quoted(found.CertificateFile)}, key = {Quoted(found.KeyFile)} }}";
         var question = $"Serve the web page with Proxmox's certificate ({found.CertificateFile})?";
-        if (isWanted ?? await questions.ConfirmOrDefaultAsync(question, byDefault: true).ConfigureAwait(false))
+        if (isWanted ?? InviterServes
+            ?? await questions.ConfirmOrDefaultAsync(question, byDefault: true).ConfigureAwait(false))
             return $"# The web page uses the certificate of Proxmox's own.\n{setting}\n";
         Console.WriteLine($"To serve the web page with Proxmox's certificate, add to node.conf: {setting}");
         return "";

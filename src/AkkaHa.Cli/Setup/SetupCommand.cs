@@ -97,7 +97,7 @@ internal sealed class SetupCommand(
             ? await SetupWatchdog.ChooseForJoinAsync(settings, invitation.Watchdog, options, parsed, _files, _questions)
                 .ConfigureAwait(false)
             : SetupWatchdog.None;
-        var (page, starts) = await AskLastQuestionsAsync().ConfigureAwait(false);
+        var (page, starts) = await AskLastQuestionsAsync(invitation.ServesPlatformCertificate).ConfigureAwait(false);
         var watchdog = await choice.PrepareAsync(_files).ConfigureAwait(false);
         files.Accept(invitation, watchdog + choice.Acceptances("akkaha.") + page);
         return await FinishAsync(starts, []).ConfigureAwait(false);
@@ -158,10 +158,10 @@ internal sealed class SetupCommand(
         };
     }
 
-    private async Task<(string PageSettings, bool Starts)> AskLastQuestionsAsync()
+    private async Task<(string PageSettings, bool Starts)> AskLastQuestionsAsync(bool? inviterServes = null)
     {
-        var page = await new PageCertificateOffer().SettingsAsync(parsed.GetValue(options.PageCertificate), _questions)
-            .ConfigureAwait(false);
+        var page = await new PageCertificateOffer { InviterServes = inviterServes }
+            .SettingsAsync(parsed.GetValue(options.PageCertificate), _questions).ConfigureAwait(false);
         // The one exception to the default answers: a script may go on to edit the files before it starts the daemon.
         var starts = parsed.GetValue(options.Start) ?? (_questions is not null && FirstStart.HasSystemd
             && await _questions.ConfirmAsync("Start the daemon now, and at each boot?", true).ConfigureAwait(false));
@@ -182,9 +182,9 @@ internal sealed class SetupCommand(
             var san = await SanCheck.RunAsync(settings).ConfigureAwait(false);
             foreach (var finding in StorageFailoverCheck.Run(settings).Concat(san))
                 Console.WriteLine(finding.Text);
-            await new FirstStart(_files.Node, _questions, SystemClock.Instance).Run(starts, next, stop)
+            var isDone = await new FirstStart(_files.Node, _questions, SystemClock.Instance).Run(starts, next, stop)
                 .ConfigureAwait(false);
-            return ExitCodes.Ok;
+            return isDone ? ExitCodes.Ok : ExitCodes.Failed;
         }
         catch (OperationCanceledException)
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.San;
@@ -77,7 +78,7 @@ internal static class SetupSan
         {
             var isNew = !(await Lvm.VolumesAsync(group).ConfigureAwait(false)).Exists(volume => volume.Name == name);
             var problem = isNew
-                ? await Lvm.CreateSmallAsync(group, name).ConfigureAwait(false)
+                ? await CreateAsync(group, name, answers.Driver.Setup as IClusterPlatform).ConfigureAwait(false)
                 : await Lvm.ActivateAsync(path, File.Exists(path), CancellationToken.None).ConfigureAwait(false);
             if (problem is not null)
                 throw new InvalidOperationException($"--heartbeat: {path} is not available: {problem}");
@@ -93,6 +94,10 @@ internal static class SetupSan
 
         await HeartbeatFormatter.FormatAsync(path, SystemClock.Instance).ConfigureAwait(false);
     }
+
+    private static Task<string?> CreateAsync(string group, string name, IClusterPlatform? platform) => platform is null
+        ? Lvm.CreateSmallAsync(group, name)
+        : platform.ChangeVolumeGroupAsync(group, () => Lvm.CreateSmallAsync(group, name), SystemClock.Instance);
 
     private static bool IsStorage(string group, SetupAnswers answers) => answers.Storages.ContainsValue($"lvm:{group}")
         || answers.PlatformStorages.Values.Any(s => s.Contains(Quoted($"/dev/{group}"), StringComparison.Ordinal));

@@ -102,7 +102,11 @@ internal sealed class CrmActor : TimedActor
         _shutdown = new ShutdownEffects(crm, _log, _observer);
         _autoProtect = new AutoProtectEffects(crm, _log, _observer);
         _forecasts = new Forecasts(crm, _log);
-        _follow = devices.PlatformHa is { } ha ? new FollowEffects(crm, _log, _observer, ha, storages, Advance) : null;
+        _follow = devices.PlatformHa is not { } ha ? null : new(crm, _log, _observer, ha, storages, Advance)
+        {
+            OnDropped = devices.OnIntervention,
+            Unprotected = () => _problems.Unprotected,
+        };
         _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
         _intake = new CommandIntake(crm, _log, _observer, storages, _follow, Advance);
         _recheck = new Recheck(node.Times.OrderRetry);

@@ -7,6 +7,7 @@ using AkkaHa.Core.Decisions.Following;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Host.Hypervisors;
@@ -60,6 +61,12 @@ internal sealed class FollowEffects(
     private TimeSpan? _unreadSince;
     private HaScheduling? _scheduling;
     private (ManagerSettings Own, HaScheduling Scheduling, ManagerSettings Result)? _settings;
+
+    /// <summary>Takes each request that is dropped. The platform has told its sender that all is well.</summary>
+    public Action<Intervention>? OnDropped { get; init; }
+
+    /// <summary>The guests that would stay down if their host failed.</summary>
+    public Func<ImmutableSortedSet<ResourceId>> Unprotected { get; init; } = () => [];
 
     public IEnumerable<Problem> Problems
     {
@@ -175,7 +182,7 @@ internal sealed class FollowEffects(
         if (!log.HasAuthority)
             return;
         var seen = observer.Current();
-        var status = HaStatus.Of(crm.Node.Self, log.Committed, config, seen);
+        var status = HaStatus.Of(crm.Node.Self, log.Committed, config, seen).Naming(Unprotected());
         var step = HaQueue.Due(log.Projected, config, seen.Clock);
         _lockedSince = step.IsEmpty ? null : _lockedSince;
         if (_lockedSince is null && !step.IsEmpty)
@@ -226,9 +233,11 @@ internal sealed class FollowEffects(
             _dropped.Remove(old.Key);
         foreach (var (request, text, isProblem) in HaQueue.CarryOut(proposals, step.Taken))
         {
-            var guest = (request as HaRequest.OfGuest)?.Id.ToString();
+            var guest = (request as HaRequest.OfGuest)?.Id;
             var kind = request is HaRequest.Move ? EventKinds.ResourceMoveFailed : EventKinds.OperatorCommand;
-            crm.Record(kind, guest ?? Problem.WholeCluster, text, log.Epoch);
+            crm.Record(kind, guest?.ToString() ?? Problem.WholeCluster, text, log.Epoch);
+            var node = (request as HaRequest.Maintenance)?.Node ?? crm.Node.Self;
+            OnDropped?.Invoke(new(InterventionKind.Request, guest, node, text) { IsFailure = true });
             if (isProblem)
                 _dropped[text] = crm.Now;
         }

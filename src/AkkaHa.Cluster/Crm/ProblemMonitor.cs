@@ -6,6 +6,7 @@ using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -27,6 +28,9 @@ internal sealed class ProblemMonitor(
     private ImmutableList<Problem> _ofVerdicts = [];
 
     public OutageAnnouncer Outages { get; } = new(crm, log);
+
+    /// <summary>The guests whose verdict was unprotected when all nodes were last present.</summary>
+    public ImmutableSortedSet<ResourceId> Unprotected { get; private set; } = [];
 
     public void OnElected()
     {
@@ -67,9 +71,14 @@ internal sealed class ProblemMonitor(
         _polledAt = crm.Now;
         var seen = observer.Current();
         var status = rawStatus();
-        _ofVerdicts = VerdictProblems.AreDue(log.Committed, seen)
-            ? [.. VerdictProblems.Of(log.Committed, seen, verdicts.OfEachNode(seen), status.Findings)]
-            : [];
+        _ofVerdicts = [];
+        if (VerdictProblems.AreDue(log.Committed, seen))
+        {
+            var given = verdicts.OfEachNode(seen).Where(verdict => verdict.NeedsAttention).ToList();
+            _ofVerdicts = [.. VerdictProblems.Of(log.Committed, seen, given, status.Findings)];
+            Unprotected = [.. given.Where(v => v.State == ProtectionState.Unprotected).Select(verdict => verdict.Id)];
+        }
+
         status = status.WithFindings(status.Findings.Concat(_ofVerdicts));
         var problems = ProblemList.Of(status);
         (_history, var alerts) = _history.Poll(OutageAlerts.Cover(log.Committed, problems), seen);

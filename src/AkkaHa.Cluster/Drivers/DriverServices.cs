@@ -116,7 +116,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
             problems.AddRange(_standby.Outages);
             var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
-            problems.AddRange(_images.Problems.Concat(_ports.Problems));
+            problems.AddRange(_images.Problems.Concat(_ports.Problems).Concat(_shared.SelectMany(s => s.Problems)));
             return isDown ? problems : [.. problems, .. _standby.FailedTrials, .. _syncs.SelectMany(s => s.Problems)];
         }
     }

@@ -11,7 +11,7 @@ internal class ToolSteps(IToolRunner tools, Action<string> print)
 
     public Task Run(params string[] words)
     {
-        print(string.Join(' ', words));
+        print($"Running '{string.Join(' ', words)}'");
         return Run(new ToolCommand(words[0], words[1..], Timeout), words[0]);
     }
 

@@ -197,7 +197,14 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             Stream stream = new NetworkStream(socket);
             using (var handshake = Within(TlsTimeout + (2 * delay)))
             {
-                if (await SpeaksTls(socket, handshake.Token).ConfigureAwait(false) != (_tls is not null))
+                if (await SpeaksTls(socket, handshake.Token).ConfigureAwait(false) is not { } speaksTls)
+                {
+                    // Other nodes probe the port once a minute.
+                    socket.Dispose();
+                    return;
+                }
+
+                if (speaksTls != (_tls is not null))
                     throw await RefuseTlsMismatch(stream, handshake.Token).ConfigureAwait(false);
                 if (_tls is not null)
                     stream = await _tls.AcceptAsync(stream, handshake.Token).ConfigureAwait(false);
@@ -216,15 +223,13 @@ internal sealed class NodeTransport : Transport, IPeerConnections
 
     /// <summary>
     /// Whether the peer begins a TLS handshake. No plaintext first message is long enough for its length prefix to look
-    /// the same.
+    /// the same. Null if it closes the connection without a word.
     /// </summary>
-    private static async Task<bool> SpeaksTls(Socket socket, CancellationToken cancellation)
+    private static async Task<bool?> SpeaksTls(Socket socket, CancellationToken cancellation)
     {
         var start = new byte[2];
         var count = await socket.ReceiveAsync(start, SocketFlags.Peek, cancellation).ConfigureAwait(false);
-        return count == 0
-            ? throw new IOException("The connection was closed immediately.")
-            : start[0] == TlsHandshake && (count == 1 || start[1] == TlsVersion);
+        return count == 0 ? null : start[0] == TlsHandshake && (count == 1 || start[1] == TlsVersion);
     }
 
     private async Task<AuthenticationException> RefuseTlsMismatch(Stream stream, CancellationToken cancellation)

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using AkkaHa.Cli.Assess.Hosts;
 using AkkaHa.Cli.Assess.Managers;
 using AkkaHa.Cli.Assess.Output;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Tests.Assess;
@@ -24,6 +26,23 @@ public sealed class StockProxmoxTests
     [Fact]
     public void The_loss_of_the_CRM_takes_a_minute_longer() =>
         Assert.Equal(200, Cluster().Text("ha/manager_status", """{"master_node":"h1"}""").FateOf().AfterSeconds);
+
+    [Theory]
+    [InlineData(true, Fate.AtRisk)]
+    [InlineData(false, Fate.StaysDown)]
+    internal void A_guest_that_only_AkkaHa_keeps_on_its_host_is_a_loss_of_the_switch(bool mayStart, Fate fate)
+    {
+        var site = Cluster().Guest("h2", 101, guest => guest with
+        {
+            Disks = GuestDisks.None with { BoundBecause = "Its bind mount is local." },
+            MayStartAnyway = mayStart,
+        });
+
+        var report = site.Assess();
+
+        Assert.Equal(fate, report.Failures[1].Guests[0].Fate);
+        Assert.Equal(mayStart ? 1 : 0, SwitchLosses.Of(report, new Dictionary<string, string>()).Count);
+    }
 
     [Fact]
     public void A_guest_outside_HA_is_a_warning()

@@ -1,51 +1,51 @@
-using AkkaHa.Core.Model;
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Host.Hypervisors;
-using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Cli.Tests.Setup;
 
-public sealed class ProxmoxFirewallTests : IDisposable
+/// <summary>The test plays pvesh, which puts a new rule first.</summary>
+public sealed class ProxmoxFirewallTests : IToolRunner
 {
-    private readonly ProxmoxHost _host = new(Directory.CreateTempSubdirectory("akkaha-firewall").FullName);
+    private readonly List<Dictionary<string, string>> _rules = [new() { ["dport"] = "80,443", ["source"] = "any" }];
 
-    public void Dispose() => Directory.Delete(_host.Root, recursive: true);
+    private ProxmoxFirewall Firewall => new(new(), this);
 
-    [Theory]
-    [InlineData("disabled", "nothing", false, "is off on pve1")]
-    [InlineData("enabled", "*", false, "accepts the other nodes")]
-    [InlineData("enabled", "*tcp*", true, "blocks udp 4400 from 127.0.0.2, 127.0.0.3.")]
-    [InlineData("enabled", "*127.0.0.2*", true, "blocks tcp 4400 from 127.0.0.3 and udp 4400 from 127.0.0.3.")]
-    public async Task The_simulator_is_asked_for_each_peer_and_protocol(
-        string status, string accepted, bool isProblem, string text)
+    private string Rules =>
+        string.Join("; ", _rules.Select(r => $"{r.GetValueOrDefault("proto")} {r["dport"]} {r["source"]}".Trim()));
+
+    [Fact]
+    public async Task The_rules_follow_the_nodes_and_leave_other_rules_alone()
     {
-        // The output is that of pve-firewall 6.0.
-        Script("ssh", $"for last; do :; done; PATH={_host.Root}/usr/bin:$PATH exec sh -c \"$last\"");
-        Script("pve-firewall", $"""
-            case "$*" in
-            status) echo "Status: {status}/running" ;;
-            {accepted}) echo "ACTION: ACCEPT" ;;
-            *) echo "ACTION: DROP" ;;
-            esac
-            """);
-        var nodes = "123".Select(n => new SetupPeer(new($"pve{n}"), $"127.0.0.{n}", 4400, null, false)).ToList();
-        var view = new ProxmoxView(
-            "pve1", true, new Dictionary<string, string> { ["pve1"] = "127.0.0.1" },
-            new Dictionary<ResourceId, ProxmoxConfig>(), ProxmoxFile.Storages([]), [], []);
+        Assert.True((await Firewall.CheckAsync(Nodes(2))).IsOpen);
 
-        var finding = await new ProxmoxFirewall(_host, view, new ToolRunner(TimeProvider.System))
-            .Check(nodes[0], nodes);
+        Assert.Null(await Firewall.OpenAsync(Nodes(2)));
+        Assert.Null(await Firewall.OpenAsync(Nodes(2)));
+        Assert.Equal("udp 4400 10.0.0.1,10.0.0.2; tcp 4400 10.0.0.1,10.0.0.2; 80,443 any", Rules);
+        Assert.False((await Firewall.CheckAsync(Nodes(2))).IsOpen);
+        Assert.True((await Firewall.CheckAsync(Nodes(3))).IsOpen);
 
-        Assert.Contains(text, finding.Text, StringComparison.Ordinal);
-        Assert.Equal((isProblem, false), (finding.IsProblem, finding.IsOpen));
+        await Firewall.OpenAsync([Nodes(1)[0] with { SecondAddress = IPAddress.Parse("fd00::1") }]);
+        Assert.Equal("udp 4400 fd00::1; tcp 4400 fd00::1; udp 4400 10.0.0.1; tcp 4400 10.0.0.1; 80,443 any", Rules);
+
+        await Firewall.OpenAsync([]);
+        Assert.Equal("80,443 any", Rules);
     }
 
-    private void Script(string name, string text)
+    Task<ToolResult> IToolRunner.RunAsync(ToolCommand command, CancellationToken cancellationToken)
     {
-        var path = Path.Combine(Directory.CreateDirectory(_host.Root + "/usr/bin").FullName, name);
-        File.WriteAllText(path, $"#!/bin/sh\n{text}\n");
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var words = command.Arguments;
+        if (words[0] == "create")
+            _rules.Insert(0, words.Skip(2).Chunk(2).ToDictionary(pair => pair[0][2..], pair => pair[1]));
+        if (words[0] == "delete")
+            _rules.RemoveAt(int.Parse(Path.GetFileName(words[1]), CultureInfo.InvariantCulture));
+        var output = JsonSerializer.Serialize(_rules);
+        return Task.FromResult(new ToolResult(new(0, null), false, output, "", TimeSpan.Zero));
     }
+
+    private static List<SetupPeer> Nodes(int count) =>
+        [.. "123"[..count].Select(n => new SetupPeer(new($"pve{n}"), $"10.0.0.{n}", 4400, null, false))];
 }

@@ -38,6 +38,33 @@ public sealed class ProxmoxSetupTests : IDisposable
         Assert.Equal("127.0.0.1 127.0.1.1", $"{settings.Self.Host} {settings.Self.SecondAddress}");
     }
 
+    [Fact]
+    public void Storages_for_single_volume_types_and_the_configuration_of_an_external_Ceph_are_followed()
+    {
+        Write("etc/pve/storage.cfg", "nfs: new\n\tcontent vm-vol,ct-vol\nnfs: media\n\tcontent iso,backup\n"
+            + "rbd: far\n\tmonhost 10.0.0.9\n");
+        var config = Write("etc/pve/priv/ceph/far.conf", "");
+
+        var storages = new ProxmoxSetup(_host).Storages(text => text);
+
+        Assert.Equal(["far", "new"], storages.Keys);
+        Assert.Contains($"monitors = [10.0.0.9], config-file = {config}", storages["far"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_volume_group_is_changed_under_the_lock_of_its_storage()
+    {
+        Write("etc/pve/storage.cfg", "lvm: san\n\tvgname vg\n\tshared 1\n");
+        var held = Directory.CreateDirectory(_host.Etc + "/priv/lock/storage-san").FullName;
+
+        var change = new ProxmoxSetup(_host)
+            .ChangeVolumeGroupAsync("vg", () => Task.FromResult(Directory.Exists(held)), TimeProvider.System);
+        Assert.False(change.IsCompleted);
+        Directory.Delete(held);
+
+        Assert.Equal((true, false), (await change, Directory.Exists(held)));
+    }
+
     [Theory]
     [InlineData("", "pvecm qdevice setup")]
     [InlineData("quorum {\r\n device {\n net {\n  host: 127.0.0.9 # pi\n }\n }\n}\n", "--name qdevice --arbiter qdevice")]

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Proxmox.Ha;
@@ -23,6 +25,7 @@ public sealed class ProxmoxHaTests : IAsyncLifetime
 
     private readonly string _directory = Directory.CreateTempSubdirectory("akkaha-ha-").FullName;
     private readonly FakeVmHost _guests = new() { Drivers = [DriverDefinition.Proxmox] };
+    private readonly ConcurrentQueue<Intervention> _history = [];
     private ChildProcess _pmxcfs = null!;
     private ActorSystem _system = null!;
 
@@ -34,7 +37,11 @@ public sealed class ProxmoxHaTests : IAsyncLifetime
             new("python3", [Path.Combine(AppContext.BaseDirectory, "Assets", "proxmox.py"), _directory]));
         await Until(() => File.Exists($"{_directory}/b/etc/pve/.vmlist"));
         var manager = new ProxmoxHaManager(new(Host, Real.Tools, TimeProvider.System));
-        _system = SingleNode.Start(_directory, _guests, context => context with { PlatformHa = manager });
+        _system = SingleNode.Start(_directory, _guests, context => context with
+        {
+            PlatformHa = manager,
+            OnIntervention = _history.Enqueue,
+        });
         new HaLocks(Host).PinManager();
         await Until(() => Published("node_status", "a") == "online");
     }
@@ -61,6 +68,7 @@ public sealed class ProxmoxHaTests : IAsyncLifetime
         await Until(async () => (await Problems()).Contains("domain-ha", StringComparison.Ordinal));
         Directory.Delete(Host.Etc + "/priv/lock/domain-ha");
         await Until(async () => (await Problems()).Contains("teleport", StringComparison.Ordinal));
+        Assert.True(Assert.Single(_history) is { Kind: InterventionKind.Request, IsFailure: true });
 
         await Run("qm stop 100");
         await Until(() => Published("service_status", "vm:100", "state") == "stopped");

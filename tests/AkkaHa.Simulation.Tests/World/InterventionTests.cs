@@ -24,4 +24,25 @@ public sealed class InterventionTests
         Assert.Contains("a test", done[0].Text, StringComparison.Ordinal);
         Assert.Contains("a panic", done[1].Text, StringComparison.Ordinal);
     }
+
+    [SimulatedTheory]
+    [InlineData(MoveKind.Migrate, "could not be migrated")]
+    [InlineData(MoveKind.Relocate, "could not be moved, and was restarted on n3")]
+    internal void A_move_that_does_not_come_about_is_a_failure(MoveKind kind, string text)
+    {
+        var cluster = new ScriptedCluster(shape: settings => settings with { Nodes = [new("n1"), new("n3")] });
+        var (id, target) = (ResourceId.Vm(100), cluster.Hosts[0]);
+        cluster.Add(1, ScriptedCluster.Vm(100));
+        cluster.World.Misbehave(id, kind == MoveKind.Migrate
+            ? new() { MigrationFailures = 99 }
+            : new() { StartFailures = 99, OnlyOn = target.Name });
+
+        cluster.Commit(new MoveResource(id, target.Name, kind, "a test"));
+        cluster.Await(() => cluster.World.Interventions.Count > 0, 60);
+
+        var done = Assert.Single(cluster.World.Interventions);
+        Assert.True(done.IsFailure);
+        Assert.Contains(text, done.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("a test", done.Text, StringComparison.Ordinal);
+    }
 }

@@ -9,9 +9,12 @@ using AkkaHa.Devices.Linux.Network;
 namespace AkkaHa.Cli.Assess.Hosts;
 
 /// <summary>Starts this program on hosts: directly on this one, and as root over SSH on others.</summary>
-internal sealed class HostConnector(ProxmoxHost proxmox, bool canAsk) : IDisposable
+/// <param name="proxmox">Has the host keys of its nodes.</param>
+/// <param name="canAsk">Whether ssh may prompt.</param>
+/// <param name="isInstalled">Whether all hosts have the program, so that it need not be sent.</param>
+internal sealed class HostConnector(ProxmoxHost proxmox, bool canAsk, bool isInstalled = false) : IDisposable
 {
-    private readonly ReadOnlyMemory<byte> _archive = ProgramArchive.Create();
+    private readonly ReadOnlyMemory<byte> _archive = isInstalled ? default : ProgramArchive.Create();
     private readonly ConcurrentBag<HostSession> _sessions = [];
     private readonly SemaphoreSlim _terminal = new(canAsk ? 1 : int.MaxValue);
 
@@ -19,7 +22,7 @@ internal sealed class HostConnector(ProxmoxHost proxmox, bool canAsk) : IDisposa
     /// <exception cref="IOException">The host cannot be reached.</exception>
     public async Task<AskHost> ConnectAsync(Member host, CancellationToken stop)
     {
-        var script = HostSession.Script(_archive.Length);
+        var script = isInstalled ? HostSession.InstalledScript : HostSession.Script(_archive.Length);
         HostSession session;
         // ssh may ask for a password, or about a host key.
         await _terminal.WaitAsync(stop).ConfigureAwait(false);
@@ -34,7 +37,8 @@ internal sealed class HostConnector(ProxmoxHost proxmox, bool canAsk) : IDisposa
             _terminal.Release();
         }
 
-        await session.ExchangeAsync(_archive, stop).ConfigureAwait(false);
+        if (!isInstalled)
+            await session.ExchangeAsync(_archive, stop).ConfigureAwait(false);
         return line => session.ExchangeAsync(Encoding.UTF8.GetBytes(line + "\n"), stop);
     }
 

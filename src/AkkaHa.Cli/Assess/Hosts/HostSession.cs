@@ -9,6 +9,8 @@ internal sealed class HostSession(string program, IEnumerable<string> arguments)
     /// <summary>Starts each line of the program's answers. A login script may print others.</summary>
     public const string Prefix = "akkaha-assess ";
 
+    public const string InstalledScript = $"echo '{Prefix}'; exec akkaha assess {AssessCommand.ServeOption}";
+
     // Every host has it, and no guest needs it. A mount on it needs no new directory, and ends with its last process.
     private const string MountPoint = "/usr/share/doc";
 

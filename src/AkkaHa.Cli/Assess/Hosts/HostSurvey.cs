@@ -45,8 +45,14 @@ internal sealed record SharedStorage(string Name, StorageType Type, string Path)
 /// <summary>A running guest, and the data that it has on its host.</summary>
 internal sealed record SurveyedGuest(ResourceDefinition Definition, GuestDisks Disks, List<DiskStamp> Stamps)
 {
-    /// <summary>Why no other host can run it, whatever the manager; null if one may.</summary>
+    /// <summary>Why no other host can run it as it is; null if one may.</summary>
     public string? Tie { get; init; }
+
+    /// <summary>
+    /// Whether what ties it is a device or a directory. A manager that checks nothing starts it with whatever the
+    /// target has under that name.
+    /// </summary>
+    public bool MayStartAnyway { get; init; }
 }
 
 /// <summary>The second request to a host: could it start these guests?</summary>

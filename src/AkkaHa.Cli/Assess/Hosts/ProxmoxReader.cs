@@ -34,7 +34,12 @@ internal sealed class ProxmoxReader(NodeName node, ProxmoxCluster cluster) : IGu
             where config.Node == view.Self && processes.Find(config.Id) is not null
             let summary = new GuestSummary(config, view)
             let guest = summary.Describe(node, acceptsDataLoss: summary.Datasets.Count > 0)
-            select new SurveyedGuest(guest, GuestDisks.None, []) { Tie = guest.Driver!.BoundBecause };
+            let tie = guest.Driver!.BoundBecause
+            select new SurveyedGuest(guest, GuestDisks.None, [])
+            {
+                Tie = tie,
+                MayStartAnyway = !summary.HasLocalVolume && (tie is not null || summary.BindMounts.Count > 0),
+            };
         return ([.. guests], [.. view.Storages.Values.Where(storage => storage.IsProbed).Select(StorageOf)]);
     }
 

@@ -50,6 +50,9 @@ internal sealed record GuestFate(string Name, string Host, Fate Fate, string? Ta
 
     /// <summary>Where AkkaHa would restart it; null if it would not be protected.</summary>
     public string? TargetWithAkkaHa { get; init; }
+
+    /// <summary>Why AkkaHa would leave it down; null if it would not, or if that is not known.</summary>
+    public string? ProblemWithAkkaHa { get; init; }
 }
 
 [JsonSourceGenerationOptions(

@@ -59,6 +59,7 @@ internal sealed class UninstallCommand(OperatorClient client, NodeEndpoint endpo
 
         await Task.WhenAll(nodes.Select(AwaitReadyAsync)).ConfigureAwait(false);
         var stopped = await Task.WhenAll(nodes.Select(StopAsync)).ConfigureAwait(false);
+        await ProxmoxCommand.CloseFirewallAsync().ConfigureAwait(false);
         foreach (var canary in guests.Where(guest => guest.Definition.IsCanary))
             Console.WriteLine($"The canary {canary.Id} is stopped. {CanaryRemoval(canary)}");
         if (stopped.Contains(false))

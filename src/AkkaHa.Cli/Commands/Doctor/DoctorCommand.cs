@@ -26,13 +26,14 @@ internal static class DoctorCommand
             Description = "Write the findings to this new file for a bug report, with the versions, settings, "
                 + "problems, events and logs of all reachable nodes, but no secrets. Exit code 0 if it was written.",
         };
-        var doctor = new Command("doctor", Description) { config, report };
+        var brief = new Option<bool>("--brief") { Description = "Show only what needs action, and count the rest." };
+        var doctor = new Command("doctor", Description) { config, report, brief };
         doctor.SetAction((parsed, _) => CommandRunner.Run(() =>
         {
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             return parsed.GetValue(report) is { } file
                 ? new BugReport(settings).WriteAsync(file, output => Run(settings, output))
-                : Run(settings, Console.Out);
+                : Run(settings, Console.Out, parsed.GetValue(brief));
         }));
         return doctor;
     }
@@ -45,7 +46,7 @@ internal static class DoctorCommand
             $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
             + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
-    private static async Task<int> Run(NodeSettings settings, TextWriter output)
+    private static async Task<int> Run(NodeSettings settings, TextWriter output, bool isBrief = false)
     {
         var networks = Networks(settings);
         var fencing = await FenceCheck.Run(settings).ConfigureAwait(false);
@@ -66,7 +67,7 @@ internal static class DoctorCommand
             .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
             .. StorageFailoverCheck.Run(settings), .. await SanCheck.RunAsync(settings).ConfigureAwait(false),
         ];
-        foreach (var finding in findings.Distinct())
+        foreach (var finding in findings.Distinct().Where(finding => finding.IsProblem || !isBrief))
         {
             await output.WriteLineAsync(
                 $"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
@@ -76,8 +77,19 @@ internal static class DoctorCommand
             fencing.FirstOrDefault(finding => finding.IsProblem)?.Text,
             spare.Any(finding => finding.IsOpen) ? Checklist.NoAnswer : spare.FirstOrDefault(f => f.IsProblem)?.Text,
             await Drills(cluster).ConfigureAwait(false)).ConfigureAwait(false);
-        await Write(output, "Minimum requirements", "!!", minimum).ConfigureAwait(false);
-        await Write(output, "Production checklist", "--", production).ConfigureAwait(false);
+        await Write(output, "Minimum requirements", "!!", minimum, showsMet: !isBrief).ConfigureAwait(false);
+        if (isBrief)
+        {
+            var advice = findings.Distinct().Count(finding => finding is { IsOpen: true, IsProblem: false })
+                + production.Count(point => point.Problem is not null);
+            await output.WriteLineAsync($"Points of advice before production: {advice}. To read them: akkaha doctor")
+                .ConfigureAwait(false);
+        }
+        else
+        {
+            await Write(output, "Production checklist", "--", production, showsMet: true).ConfigureAwait(false);
+        }
+
         var hasProblem = findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null);
         return hasProblem ? ExitCodes.Failed : ExitCodes.Ok;
     }
@@ -94,12 +106,13 @@ internal static class DoctorCommand
         }
     }
 
-    private static async Task Write(TextWriter output, string title, string mark, ImmutableList<ReadinessPoint> points)
+    private static async Task Write(
+        TextWriter output, string title, string mark, ImmutableList<ReadinessPoint> points, bool showsMet)
     {
         await output.WriteLineAsync(
             $"{Environment.NewLine}{title}: {points.Count(p => p.Problem is null)} of {points.Count}")
             .ConfigureAwait(false);
-        foreach (var point in points)
+        foreach (var point in points.Where(point => showsMet || point.Problem is not null))
         {
             await output.WriteLineAsync(point.Problem is { } why
                 ? $"{mark}  {point.Name}: {why}.{Environment.NewLine}      {point.Remedy}"

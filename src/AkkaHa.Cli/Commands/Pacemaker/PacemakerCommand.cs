@@ -21,7 +21,7 @@ internal static class PacemakerCommand
     {
         ClusterSteps.Command(
             "switch-over", "Take over the VirtualDomain resources, their constraints and the fence devices.", [],
-            (endpoint, confirm, stop) =>
+            (_, endpoint, confirm, stop) =>
             {
                 if (!File.Exists(Cib.File))
                     throw ClusterSteps.Refusal("this host is no Pacemaker node. Run the command as root on one.");

@@ -72,8 +72,8 @@ internal sealed class SwitchBack(SwitchSteps steps)
         steps.Print("unpin the lock of the manager");
         steps.Locks.UnpinManager();
         await steps.Until(ReleaseGuests).ConfigureAwait(false);
-        foreach (var node in view.Members)
-            await steps.RestartingOn(node, ReturnWatchdog).ConfigureAwait(false);
+        var isIdle = (await steps.Ask(StatusRequest.Instance).ConfigureAwait(false)).Resources.IsEmpty;
+        await steps.Restarting(ReturnWatchdog, isAtOnce: isIdle).ConfigureAwait(false);
         // Without a pin, the file belongs to a CRM of Proxmox.
         if (steps.Locks.IsAnyPinned)
             stock.ForgetGuests();

@@ -1,3 +1,4 @@
+using AkkaHa.Cli.Assess.Output;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -20,6 +21,15 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
 
     private readonly StockManager _stock = new(steps.Host);
 
+    /// <summary>Says what would become of the guests under either manager.</summary>
+    public required Func<Task<Report>> Assess { get; init; }
+
+    /// <summary>Adds AkkaHa's rules to Proxmox's firewall.</summary>
+    public required Func<Task> OpenFirewall { get; init; }
+
+    /// <summary>Whether to switch even if a guest loses its protection.</summary>
+    public bool AllowsLosses { get; init; }
+
     /// <summary>Prints the plan, and carries it out if <paramref name="confirm"/> agrees.</summary>
     public async Task Run(Func<Task<bool>> confirm)
     {
@@ -29,17 +39,29 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
         if ((await NodeObstacle(view, status).ConfigureAwait(false) ?? (stockGuests.Count > 0 ? _stock.Obstacle : null))
             is { } obstacle)
             throw SwitchSteps.Refusal(obstacle);
+        var losses = stockGuests.Count > 0 ? await Losses(view, status).ConfigureAwait(false) : [];
+        if (losses.Count > 0 && !AllowsLosses)
+        {
+            throw SwitchSteps.Refusal(
+                "under AkkaHa, guests would lose the protection of Proxmox's HA.\n"
+                + string.Concat(losses.Select(loss => $"  - {loss}\n"))
+                + "Remove the causes, and run 'akkaha proxmox switch-over'. To switch anyway, add --allow-unprotected");
+        }
+
         var unlisted = new UnlistedGuests(steps, view, await steps.Guests().ConfigureAwait(false), status);
         var tagged = unlisted.Guests.Select(guest => view.Guests[guest.Id])
             .Where(config => ProxmoxFile.HasTag(config.Keys, tag)).ToList();
         var inMaintenance = stockGuests.Count > 0 ? _stock.NodesInMaintenance.Intersect(view.Members).ToList() : [];
         PrintPlan(view, stockGuests, unlisted, tagged, inMaintenance);
+        foreach (var loss in losses)
+            steps.Print($"!!  {loss}");
         if (!await confirm().ConfigureAwait(false))
             return;
 
         await SwitchSteps.Continuable(
             async () =>
             {
+                await OpenFirewall().ConfigureAwait(false);
                 if (stockGuests.Count > 0)
                     await steps.OnAll($"{Watchdog} --inherit").ConfigureAwait(false);
                 foreach (var node in inMaintenance)
@@ -57,7 +79,7 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
             "Each guest keeps its present manager. To continue, repeat: akkaha proxmox switch-over")
             .ConfigureAwait(false);
         await SwitchSteps.Continuable(
-            () => TakeOver(view, unlisted),
+            () => TakeOver(view, unlisted, isIdle: status.Resources.IsEmpty),
             "Guests keep running, but may be unprotected. To continue, repeat: akkaha proxmox switch-over\n"
             + "To return to Proxmox's HA: akkaha proxmox switch-back").ConfigureAwait(false);
     }
@@ -95,7 +117,16 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
             return "no CRM answers. See: akkaha status";
         if (ProblemList.Of(status).Any(problem => problem.Kind == ProblemKinds.Disarmed))
             return "a disarmed cluster adopts no guest. Run: akkaha arm";
-        var needed = Version.Parse(FeatureLevel.Release06.Version());
+        if (ProblemList.Of(status).Find(problem => problem.Kind == ProblemKinds.PlatformChanged) is { } changed)
+            return changed.Text;
+        if (!view.HasGoneIn && LacksThirdVote(view, status))
+        {
+            return "Proxmox's QDevice has no vote in AkkaHa, so no guest would fail over. "
+                + "Install AkkaHa on its machine, and run there: "
+                + $"akkaha setup --join {view.Online[view.Self]} --name qdevice --arbiter qdevice --start";
+        }
+
+        var needed = Version.Parse(FeatureLevel.Release07.Version());
         foreach (var node in view.Members)
         {
             if (status.Nodes.Find(each => each.Name.Value == node) is not { Condition: "online", IsReachable: true })
@@ -108,6 +139,24 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
         return null;
     }
 
+    private bool LacksThirdVote(ProxmoxView view, StatusReply status) =>
+        view.Members.Count == 2 && status.Nodes.Count(node => node.IsMember) < 3
+        && new ProxmoxSetup(steps.Host).QuorumDevice(ProxmoxHost.Lines) is not null;
+
+    private async Task<List<string>> Losses(ProxmoxView view, StatusReply status)
+    {
+        steps.Print("Comparing what would become of each guest under Proxmox's HA and under AkkaHa...");
+        Dictionary<string, string> unfenced = [];
+        var bare = status.Nodes.Where(node => node.Facts.HasFlag(NodeFacts.HasNoFenceDevice));
+        foreach (var node in bare.Select(node => node.Name.Value).Intersect(view.Members))
+        {
+            if ((await steps.On(node, $"{Watchdog} --check").ConfigureAwait(false)).Trim() is [_, ..] obstacle)
+                unfenced[node] = obstacle;
+        }
+
+        return SwitchLosses.Of(await Assess().ConfigureAwait(false), unfenced);
+    }
+
     private async Task RemoveTags(List<ProxmoxConfig> tagged)
     {
         foreach (var config in tagged)
@@ -116,7 +165,7 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
                 .Where(each => !each.Equals(tag, StringComparison.OrdinalIgnoreCase)));
             var script = $"{ProxmoxHost.ToolName(config.Id)} set {ProxmoxHost.Vmid(config.Id)} "
                 + (kept.Length == 0 ? "--delete tags" : $"--tags {GuardFiles.Quoted(kept)}");
-            steps.Print($"on {config.Node}: {script}");
+            steps.Print($"Running '{script}' on {config.Node}");
             try
             {
                 await steps.On(config.Node, script).ConfigureAwait(false);
@@ -146,7 +195,7 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
         }
     }
 
-    private async Task TakeOver(ProxmoxView view, UnlistedGuests unlisted)
+    private async Task TakeOver(ProxmoxView view, UnlistedGuests unlisted, bool isIdle)
     {
         await steps.OnAll($"systemctl mask --now {Units}").ConfigureAwait(false);
         steps.Print("pin the locks of the nodes");
@@ -156,8 +205,8 @@ internal sealed class SwitchOver(SwitchSteps steps, string tag)
         string? failure = null;
         try
         {
-            foreach (var node in view.Members)
-                await steps.RestartingOn(node, Watchdog).ConfigureAwait(false);
+            // A cluster without guests needs no quorum, and those of Proxmox have no manager until this is over.
+            await steps.Restarting(Watchdog, isAtOnce: isIdle).ConfigureAwait(false);
         }
         catch (InvalidOperationException e)
         {

@@ -14,7 +14,11 @@ internal sealed class Interventions
     private readonly Dictionary<ResourceId, Cause> _causes = [];
     private readonly Dictionary<Boot, string> _losses = [];
 
-    private sealed record Cause(NodeName From, string Why, bool IsPlanned);
+    private sealed record Cause(NodeName From, string Why, bool IsPlanned)
+    {
+        /// <summary>Why the last attempt to start it has failed.</summary>
+        public string? Failure { get; init; }
+    }
 
     /// <summary>Takes each applied entry in turn.</summary>
     public Intervention? Note(LogCommand command, ClusterState before, ClusterState after)
@@ -22,6 +26,11 @@ internal sealed class Interventions
         var completed = command switch
         {
             ConfirmStart start when _causes.TryGetValue(start.Id, out var cause) => Started(start, cause),
+            AbortMigration abort when _causes.TryGetValue(abort.Id, out var cause) =>
+                new(InterventionKind.Move, abort.Id, cause.From, $"{abort.Id} could not be migrated: {abort.Reason}")
+                {
+                    IsFailure = true,
+                },
             ProveBoot { Proof: var proof } when _losses.Remove(proof.Boot, out var why)
                 && proof.Kind != ProofKind.EmptyBoot =>
                 new(InterventionKind.Fence, null, proof.Boot.Node, $"{proof.Boot.Node} is fenced by {proof.By}: {why}"),
@@ -33,6 +42,9 @@ internal sealed class Interventions
             _causes[move.Id] = new(owner.Node, move.Why, IsPlanned: true);
         if (command is PlaceStart place && CauseOf(before.Resources[place.Id], before) is { } found)
             _causes.TryAdd(place.Id, found);
+        if (command is ReleaseGuest { Reason: { } reason } exit && _causes.TryGetValue(exit.Id, out var open)
+            && before.Resources[exit.Id].Actual == ActualState.Starting)
+            _causes[exit.Id] = open with { Failure = reason };
         // This also drops a move that was aborted, and a start that was cancelled.
         foreach (var id in _causes.Keys)
         {
@@ -63,6 +75,8 @@ internal sealed class Interventions
             (false, true) => (InterventionKind.Move, $"was moved from {cause.From} to {node}"),
             (false, false) => (InterventionKind.Failover, $"has failed over from {cause.From} to {node}"),
         };
-        return new(kind, id, node, $"{id} {text}: {cause.Why}");
+        var isFailure = node == cause.From && cause.IsPlanned;
+        var why = isFailure ? cause.Failure ?? cause.Why : cause.Why;
+        return new(kind, id, node, $"{id} {text}: {why}") { IsFailure = isFailure };
     }
 }

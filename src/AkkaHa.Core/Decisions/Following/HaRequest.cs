@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -8,7 +9,11 @@ internal abstract record HaRequest(string Line)
 {
     public abstract record OfGuest(string Line, ResourceId Id) : HaRequest(Line);
 
-    public sealed record Move(string Line, ResourceId Id, NodeName Target, MoveKind Kind) : OfGuest(Line, Id);
+    public sealed record Move(string Line, ResourceId Id, NodeName Target, MoveKind Kind) : OfGuest(Line, Id)
+    {
+        /// <summary>Parameters for the platform's migration, each as <c>NAME=VALUE</c>.</summary>
+        public ImmutableList<string> Options { get; init; } = [];
+    }
 
     /// <summary>A timeout of zero kills the guest.</summary>
     public sealed record Stop(string Line, ResourceId Id, TimeSpan Timeout) : OfGuest(Line, Id);

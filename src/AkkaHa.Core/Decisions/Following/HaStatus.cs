@@ -16,7 +16,11 @@ internal enum HaGuestState { Stopped, RequestStop, Started, Fence, Recovery, Mig
 /// <param name="State">Its state.</param>
 /// <param name="IsMaintenanceRequested">Whether an operator has asked for its maintenance.</param>
 /// <param name="Agent">The mode of its LRM; null if that does not report, so that its status goes stale.</param>
-internal sealed record HaNode(NodeName Name, HaNodeState State, bool IsMaintenanceRequested, HaAgentMode? Agent);
+internal sealed record HaNode(NodeName Name, HaNodeState State, bool IsMaintenanceRequested, HaAgentMode? Agent)
+{
+    /// <summary>Its guests that would stay down if it failed, as a list for people; empty if there are none.</summary>
+    public string Unprotected { get; init; } = "";
+}
 
 /// <summary>A guest in the platform's words. Without <c>IsRunning</c>, a started guest shows as starting.</summary>
 internal sealed record HaGuest(ResourceId Id, NodeName Node, HaGuestState State, long Order)
@@ -33,6 +37,8 @@ internal sealed record HaDisarming(bool FreezesGuests, bool IsComplete);
 internal sealed record HaStatus(
     NodeName Manager, ImmutableList<HaNode> Nodes, ImmutableList<HaGuest> Guests, HaDisarming? Disarming)
 {
+    private const int MostNamed = 10;
+
     public static HaStatus Of(NodeName manager, ClusterState state, HaConfig config, Observations seen)
     {
         var isComplete = state.Nodes.Values.Where(node => node.IsOnline).All(
@@ -51,6 +57,16 @@ internal sealed record HaStatus(
     public bool IsSameAs(HaStatus? other) =>
         other is not null && (Manager, Disarming) == (other.Manager, other.Disarming)
         && Nodes.SequenceEqual(other.Nodes) && Guests.SequenceEqual(other.Guests);
+
+    /// <summary>Names each of these guests at its node.</summary>
+    public HaStatus Naming(ImmutableSortedSet<ResourceId> unprotected)
+    {
+        var byNode = Guests.Where(guest => unprotected.Contains(guest.Id)).ToLookup(guest => guest.Node, g => g.Id);
+        return this with { Nodes = Nodes.ConvertAll(node => node with { Unprotected = List([.. byNode[node.Name]]) }) };
+
+        static string List(List<ResourceId> ids) => string.Join(' ', ids.Take(MostNamed))
+            + (ids.Count > MostNamed ? FormattableString.Invariant($" and {ids.Count - MostNamed} more") : "");
+    }
 
     /// <summary>The platform refuses to change a guest in error, but AkkaHa's commands must work on one.</summary>
     public HaStatus WithoutErrors() => this with

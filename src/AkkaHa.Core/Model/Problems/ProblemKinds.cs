@@ -124,6 +124,13 @@ internal static class ProblemKinds
     public static ProblemKind UntrackedGuests { get; } = Add(new(
         "untracked-guests", Warning, ProblemScope.Node, "It runs guests that the state log does not place there."));
 
+    public static ProblemKind PlatformChanged { get; } = Add(new(
+        "platform-changed", Critical, ProblemScope.Node, "Its Proxmox has changed something that AkkaHa relies on."));
+
+    public static ProblemKind PlatformUntested { get; } = Add(new(
+        "platform-untested", Info, ProblemScope.Node, "Its Proxmox is newer than any that AkkaHa was tested with.")
+    { Alert = None });
+
     public static ProblemKind HypervisorDown { get; } = Add(new(
         "hypervisor-down", Warning, ProblemScope.Node, "Its hypervisor or platform does not work.")
     { Alert = new(Usual, "no-failover") });
@@ -167,6 +174,9 @@ internal static class ProblemKinds
     public static ProblemKind LinkMtu { get; } = Add(new(
         "link-mtu", Warning, ProblemScope.Node, "A cluster link to it loses frames of full size.")
     { IsDebounced = true });
+
+    public static ProblemKind PortBlocked { get; } = Add(new(
+        "port-blocked", Warning, ProblemScope.Node, "It accepts no new connection from another node."));
 
     public static ProblemKind UplinkDown { get; } = Add(new(
         "uplink-down", Warning, ProblemScope.Node, "A bridge or interface that guests use has no carrier.")

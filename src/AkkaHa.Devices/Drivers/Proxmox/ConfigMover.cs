@@ -66,8 +66,9 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
         try
         {
             var migrate = $"{ProxmoxHost.ToolName(config.Id)} migrate {ProxmoxHost.Vmid(config.Id)} {view.Self}";
-            var request =
-                ProxmoxHelper.ShellCommand(new(config.Id, "migrate", [$"target={view.Self}"], TransferTimeout));
+            var requested = await cluster.TakeMigrationOptionsAsync(config.Id, view.Self).ConfigureAwait(false);
+            string[] options = [.. MigrationOptions.Usual(config.Id, view.Self), .. requested];
+            var request = ProxmoxHelper.ShellCommand(new(config.Id, "migrate", options, TransferTimeout));
             var script = $"{ProxmoxReplication.BeforeMigration(cluster.Host, config, view)}{request} 2>&1 || exit 1";
             var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, script, TransferTimeout);
             if (await RunWhileOnlineAsync(command, config.Node, stop).ConfigureAwait(false) is not { } result)

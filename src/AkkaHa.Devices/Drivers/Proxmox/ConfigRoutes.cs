@@ -21,8 +21,8 @@ internal static class ConfigRoutes
     public static ConfigRoute Choose(ProxmoxConfig config, ProxmoxView view, FenceEvidence? evidence)
     {
         var host = StateOf(config.Node, evidence);
-        // The mounts of these operations outlive the guest, so a proof that covers only guests does not cover them.
-        var mayBeMounted = config.Lock is "mounted" or "fstrim" or "disk";
+        // A proof that covers only guests does not cover such mounts.
+        var mayBeMounted = config.MayBeMounted;
         // A guest fails over from an unproven host only once Ceph has blocklisted that host. The guest may still have a
         // process there, and then Proxmox would not migrate it.
         var isBlocklisted = host == HostState.Unproven && evidence?.Failed.Contains(config.Id) == true

@@ -56,6 +56,8 @@ internal sealed class GuestSummary
 
     public List<string> Datasets { get; } = [];
 
+    public bool HasLocalVolume { get; private set; }
+
     /// <summary>The sources of its bind mounts that nobody has declared shared. The nodes compare them.</summary>
     public List<string> BindMounts { get; } = [];
 
@@ -150,6 +152,7 @@ internal sealed class GuestSummary
         }
         else if (!storage.IsShared && !storage.IsMarkedShared)
         {
+            HasLocalVolume = true;
             var remedy = storage.Type == "zfspool" ? ", or replicate it" : "";
             _hostTies.Add($"Its {key} is on the local storage {name}. Move it to a shared storage{remedy}.");
         }

@@ -9,12 +9,13 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// </summary>
 internal sealed class HaLocks(ProxmoxHost host)
 {
-    private const string Manager = "ha_manager_lock";
+    public const string Manager = "ha_manager_lock";
+
     private const string PinName = "akkaha";
     private const string PinText = """
         AkkaHa has replaced pve-ha-crm and pve-ha-lrm. This file keeps the lock from expiring.
         To return to them, run on one node: akkaha proxmox switch-back
-        Only if AkkaHa is gone from ALL nodes: rm -r /etc/pve/priv/lock/ha_*_lock, and then on each node:
+        Only if AkkaHa is gone from ALL nodes, or stopped on all: rm -r /etc/pve/priv/lock/ha_*_lock, then on each node:
         systemctl unmask watchdog-mux pve-ha-crm pve-ha-lrm && systemctl start watchdog-mux pve-ha-crm pve-ha-lrm
 
         """;
@@ -40,7 +41,7 @@ internal sealed class HaLocks(ProxmoxHost host)
     /// <summary>Frees all locks, also those of nodes that have left the cluster.</summary>
     public void Unpin() => Pinned().ForEach(UnpinLock);
 
-    private static string Agent(string node) => $"ha_agent_{node}_lock";
+    public static string Agent(string node) => $"ha_agent_{node}_lock";
 
     private string PinOf(string name) => $"{Locks}/{name}/{PinName}";
 

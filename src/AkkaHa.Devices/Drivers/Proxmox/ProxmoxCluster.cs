@@ -16,6 +16,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
 
     private readonly DeviceThread _threads = new("pmxcfs", abandonedLimit: 64);
     private readonly Lock _lock = new();
+    private readonly PluginStorages _plugins = new(host, tools, time);
     private Task<ProxmoxView>? _reading;
     private long _readAt;
     private volatile ProxmoxView? _last;
@@ -50,7 +51,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         lock (_lock)
         {
             _readAt = time.GetTimestamp();
-            return _reading = CallAsync(Read);
+            return _reading = ReadCompleteAsync();
         }
     }
 
@@ -68,6 +69,19 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         AtomicFile.Write(path, Encoding.Latin1.GetBytes(string.Join('\n', kept)), FileStyle.Pmxcfs);
         return true;
     });
+
+    /// <summary>Those of a user's request; none if pmxcfs does not answer, which fails the migration anyway.</summary>
+    public async Task<string[]> TakeMigrationOptionsAsync(ResourceId id, string target)
+    {
+        try
+        {
+            return await CallAsync(() => new MigrationOptions(host, time).Take(id, target)).ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
 
     public async Task MoveAsync(ProxmoxConfig config, string node)
     {
@@ -115,17 +129,23 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
     }
 
+    private async Task<ProxmoxView> ReadCompleteAsync()
+    {
+        var view = await CallAsync(Read).ConfigureAwait(false);
+        return _last = await _plugins.CompleteAsync(view).ConfigureAwait(false);
+    }
+
     private ProxmoxView Read()
     {
         try
         {
-            return _last = ProxmoxView.Read(host, _last);
+            return ProxmoxView.Read(host, _last);
         }
         catch (IOException)
         {
             // A guest was removed during the read, or pmxcfs is restarting and resets its version numbers.
             _last = null;
-            return _last = ProxmoxView.Read(host);
+            return ProxmoxView.Read(host);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox.Ha;
 using AkkaHa.Devices.Host.Hypervisors;
@@ -13,7 +14,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Offers Proxmox guests to <c>akkaha add</c>, reads their changes, and removes old hookscripts.</summary>
 internal sealed class ProxmoxDefinitions(
     NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, ProxmoxHelper helper,
-    Func<ResourceId, GuestWatcher?> watcher)
+    UpgradeCheck check, Func<ResourceId, GuestWatcher?> watcher)
     : ISharedDefinitions, IDefinitionReview, IGuestFinder, IDiskSources
 {
     private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(10);
@@ -22,6 +23,8 @@ internal sealed class ProxmoxDefinitions(
     private volatile HashSet<ResourceId> _committed = [];
 
     public IPlatformHa Ha { get; } = new ProxmoxHaManager(cluster);
+
+    public IReadOnlyList<Problem> Problems => check.Problems;
 
     public void Know(IReadOnlyList<ResourceDefinition> committed) =>
         _committed = [.. committed.Select(guest => guest.Id)];

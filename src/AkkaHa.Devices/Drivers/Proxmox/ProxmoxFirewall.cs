@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Network;
@@ -9,55 +9,98 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// Asks Proxmox's firewall whether it lets the cluster's traffic in. Established connections outlive a rule that
-/// blocks them, so a working cluster proves nothing until its next restart.
+/// AkkaHa's rules in the datacenter's firewall. They are there even while it is off: established connections outlive
+/// the moment at which someone switches it on, so the cluster would work until a daemon restarts.
 /// </summary>
-internal sealed class ProxmoxFirewall(ProxmoxHost host, ProxmoxView view, IToolRunner tools)
+internal sealed class ProxmoxFirewall(ProxmoxHost host, IToolRunner tools)
 {
-    private const string Action = "ACTION: ";
+    private const string Rules = "/cluster/firewall/rules";
+    private const string Comment = "AkkaHa between its nodes";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly string[] Protocols = ["tcp", "udp"];
 
-    public async Task<Finding> Check(SetupPeer node, IEnumerable<SetupPeer> all)
+    private sealed record Rule(string Protocol, string Ports, string Sources);
+
+    /// <summary>Makes the rules admit exactly these nodes; with none, removes them. Returns what failed.</summary>
+    public async Task<string?> OpenAsync(IReadOnlyList<SetupPeer> nodes)
     {
-        if (!view.Online.ContainsKey(node.Name.Value))
-            return Open(node, "it is not in corosync");
-        var port = node.Port.ToString(CultureInfo.InvariantCulture);
-        var packets = (
-            from peer in all
-            where peer.Name != node.Name
-            let second = (From: $"{peer.SecondAddress}", To: $"{node.SecondAddress}")
-            from link in new[] { (From: peer.Host, To: node.Host), second }
-            where IsIPv4(link.From) && IsIPv4(link.To)
-            from protocol in Protocols
-            select (link.From, link.To, Protocol: protocol)).ToList();
-        var script = string.Join("; ", packets
-            .Select(p => $"--source {p.From} --dest {p.To} --protocol {p.Protocol} --dport {port}")
-            .Select(packet => $"pve-firewall simulate {packet} | grep ^ACTION")
-            .Prepend("pve-firewall status | grep 'Status: disabled' && exit"));
-        var result = await tools.RunAsync(ProxmoxSsh.Command(host, view, node.Name.Value, script, Timeout))
-            .ConfigureAwait(false);
-        if (result.Output.Contains("Status: disabled", StringComparison.Ordinal))
-            return new(false, $"Proxmox's firewall is off on {node.Name}.");
-        if (packets.Count == 0)
-            return Open(node, "pve-firewall simulates only IPv4 addresses");
-        var actions = result.Output.Split('\n').Where(line => line.StartsWith(Action, StringComparison.Ordinal))
-            .ToList();
-        if (actions.Count != packets.Count)
-            return Open(node, result.TimedOut ? "it did not answer" : result.LastWords);
-        var blocked = packets.Where((_, at) => actions[at] != Action + "ACCEPT")
-            .GroupBy(packet => packet.Protocol, packet => packet.From)
-            .Select(sources => $"{sources.Key} {port} from {string.Join(", ", sources)}").ToList();
-        return blocked.Count == 0
-            ? new(false, $"Proxmox's firewall on {node.Name} accepts the other nodes on port {port}.")
-            : new(true, $"Proxmox's firewall on {node.Name} blocks {string.Join(" and ", blocked)}. "
-                + "Add rules that accept it under Datacenter > Firewall.");
+        try
+        {
+            var wanted = await RulesForAsync(nodes).ConfigureAwait(false);
+            var present = await OwnAsync().ConfigureAwait(false);
+            // The new rules come first, so that no node is shut out in between. Each shifts the old ones down.
+            var added = wanted.Except(present.Values).ToList();
+            foreach (var rule in added)
+            {
+                await PveshAsync(
+                    "create", Rules, "--type", "in", "--action", "ACCEPT", "--enable", "1", "--comment", Comment,
+                    "--proto", rule.Protocol, "--dport", rule.Ports, "--source", rule.Sources).ConfigureAwait(false);
+            }
+
+            var obsolete = present.Where(each => !wanted.Contains(each.Value)).Select(each => each.Key + added.Count);
+            foreach (var position in obsolete.OrderDescending())
+                await PveshAsync("delete", FormattableString.Invariant($"{Rules}/{position}")).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (IsFailure(e))
+        {
+            return e.Message;
+        }
     }
 
-    private static bool IsIPv4(string text) =>
-        IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetwork;
+    public async Task<Finding> CheckAsync(IReadOnlyList<SetupPeer> nodes)
+    {
+        try
+        {
+            var wanted = await RulesForAsync(nodes).ConfigureAwait(false);
+            var isOpen = !wanted.Except((await OwnAsync().ConfigureAwait(false)).Values).Any();
+            return isOpen
+                ? new(false, "Proxmox's firewall has rules that admit the nodes to each other.")
+                : Open("lacks AkkaHa's rules, which it needs when it is on. To add them: akkaha proxmox switch-over");
+        }
+        catch (Exception e) when (IsFailure(e))
+        {
+            return Open($"was not checked: {e.Message}");
+        }
 
-    private static Finding Open(SetupPeer node, string reason) =>
-        new(false, $"Proxmox's firewall on {node.Name} was not checked: {reason}") { IsOpen = true };
+        static Finding Open(string text) => new(false, $"Proxmox's firewall {text}") { IsOpen = true };
+    }
+
+    private static bool IsFailure(Exception e) =>
+        e is IOException or SocketException or JsonException or ToolMissingException;
+
+    // One rule cannot have addresses of both IP versions.
+    private static async Task<List<Rule>> RulesForAsync(IReadOnlyList<SetupPeer> nodes)
+    {
+        var first = await Task.WhenAll(nodes.Select(node => NodeAddresses.ResolveAsync(node.Host, default)))
+            .ConfigureAwait(false);
+        var ports = string.Join(',', nodes.Select(node => node.Port).Distinct().Order());
+        return
+        [
+            .. from address in first.Union(nodes.Select(node => node.SecondAddress).OfType<IPAddress>())
+               group $"{address}" by address.AddressFamily into family
+               from protocol in Protocols
+               select new Rule(protocol, ports, string.Join(',', family.Order(StringComparer.Ordinal))),
+        ];
+    }
+
+    /// <summary>AkkaHa's rules by their position. One that someone has disabled counts too.</summary>
+    private async Task<Dictionary<int, Rule>> OwnAsync()
+    {
+        static string Text(JsonElement rule, string key) => rule.TryGetProperty(key, out var value) ? $"{value}" : "";
+        var all = JsonElement.Parse(await PveshAsync("get", Rules, "--output-format", "json").ConfigureAwait(false));
+        return all.EnumerateArray().Index().Where(each => Text(each.Item, "comment") == Comment).ToDictionary(
+            each => each.Index,
+            each => new Rule(Text(each.Item, "proto"), Text(each.Item, "dport"), Text(each.Item, "source")));
+    }
+
+    private async Task<string> PveshAsync(params string[] arguments)
+    {
+        var result = await tools.RunAsync(new(host.Pvesh, arguments, Timeout)).ConfigureAwait(false);
+        // Its last line is the usage.
+        return result.Succeeded
+            ? result.Output
+            : throw new IOException($"'pvesh {arguments[0]}' failed: {result.Error.ReplaceLineEndings(" ").Trim()}");
+    }
 }

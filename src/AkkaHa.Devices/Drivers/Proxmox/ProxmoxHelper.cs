@@ -21,18 +21,21 @@ internal sealed class ProxmoxHelper(ProxmoxHost host, string runDirectory, TimeP
     // A helper may be exiting for idleness just as a request arrives.
     private const int MaxAttempts = 3;
 
-    private static readonly Lazy<string> _program = new(() =>
-    {
-        using var reader = new StreamReader(
-            typeof(ProxmoxHelper).Assembly.GetManifestResourceStream("AkkaHa.Devices.Proxmox.helper.pl")!);
-        return reader.ReadToEnd();
-    });
+    private static readonly Lazy<string> _program = new(() => Source("helper.pl"));
 
     private readonly Lock _lock = new();
     private ChildProcess? _server;
     private bool _isDisposed;
 
     private string SocketPath => Path.Combine(runDirectory, "proxmox.sock");
+
+    /// <summary>The text of one of the driver's Perl programs.</summary>
+    public static string Source(string name)
+    {
+        using var reader = new StreamReader(
+            typeof(ProxmoxHelper).Assembly.GetManifestResourceStream($"AkkaHa.Devices.Proxmox.{name}")!);
+        return reader.ReadToEnd();
+    }
 
     /// <summary>The shell command that carries out a request on any node, whether or not AkkaHa runs there.</summary>
     public static string ShellCommand(GuestRequest request) =>

@@ -68,6 +68,14 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
             : new(false, $"{finding.Text} It has refused a probe through LXC and a scope.");
     }
 
+    /// <summary>Why the guard lets a probe pass; null if it does not, or is off.</summary>
+    public async Task<string?> FailureAsync(CancellationToken stop)
+    {
+        // The probes of other processes use the same receipt, so one failure proves nothing.
+        var hasFailed = IsInstalled && await _node.ProveAsync(stop).ConfigureAwait(false) is not null;
+        return hasFailed ? await _node.ProveAsync(stop).ConfigureAwait(false) : null;
+    }
+
     public async Task<HookAnswer?> CoverAsync(IReadOnlyList<GuardEntry> list, CancellationToken cancellationToken)
     {
         HookAnswer? failure = null;

@@ -40,6 +40,7 @@ internal sealed class ProxmoxHypervisor
     private readonly ProxmoxMigration _migration;
     private readonly ProxmoxDefinitions _definitions;
     private readonly TaskWriter _tasks;
+    private readonly TaskWriter _failures;
     private readonly ProxmoxHelper _helper;
 
     public ProxmoxHypervisor(
@@ -51,10 +52,15 @@ internal sealed class ProxmoxHypervisor
         _helper = new(host, runDirectory, time);
         _lifecycle = new(_cluster, _readiness, mover, hook, _helper);
         _migration = new(_cluster, _lifecycle, _helper);
-        _definitions = new(node, _cluster, mover, hook, _helper, id => _guests.GetValueOrDefault(id));
+        var check = new UpgradeCheck(node, _cluster, hook);
+        _definitions = new(node, _cluster, mover, hook, _helper, check, id => _guests.GetValueOrDefault(id));
         Trial = new ProxmoxTrial(host, tools);
         _tasks = new(_cluster);
         _ = _tasks.RunAsync(_stop.Token);
+        // Someone is waiting for these.
+        _failures = new(_cluster) { QuietTime = GuestWatcher.PollInterval };
+        _ = _failures.RunAsync(_stop.Token);
+        _ = check.RunAsync(_stop.Token);
         Directory.CreateDirectory(runDirectory);
         AtomicFile.Write(
             Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Devices.Drills.Canary.CanaryState.WriterLength)));
@@ -164,7 +170,8 @@ internal sealed class ProxmoxHypervisor
             : null;
     }
 
-    void IPlatformHistory.Add(Intervention done, string? page) => _tasks.Add(done, page);
+    void IPlatformHistory.Add(Intervention done, string? page) =>
+        (done.IsFailure ? _failures : _tasks).Add(done, page);
 
     public IDisposable Watch(Action<GuestExit> onExit) => _exits.Add(onExit);
 

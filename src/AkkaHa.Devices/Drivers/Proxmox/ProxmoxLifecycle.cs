@@ -17,6 +17,8 @@ internal sealed class ProxmoxLifecycle(
     // Proxmox waits 10 s for the configuration's lock, and gives a QEMU that does not answer 15 s.
     private static readonly TimeSpan PowerOffTimeout = TimeSpan.FromSeconds(30);
 
+    private readonly NetworkCommit _network = new(cluster);
+
     public async Task<StartOutcome> StartAsync(GuestWatcher guest, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var id = guest.Id;
@@ -148,6 +150,8 @@ internal sealed class ProxmoxLifecycle(
         // A cleanup that finds a new process skips its work, and locks the configuration for 30 s.
         if (id.Kind == ResourceKind.Vm && new ProxmoxProcesses(cluster.Host).IsCleaningUp(id))
             return Wait("it is cleaning up after the guest's last run");
+        if (view.IsQuorate && await _network.IsPendingAsync().ConfigureAwait(false))
+            return Wait("pve-sdn-commit is still setting up the network");
         if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
             return view.IsQuorate ? new(StartVerdict.HostLacks, $"{view.Self} cannot run {id}: {problem}.") : Wait(problem);
         var config = view.Guests[id];

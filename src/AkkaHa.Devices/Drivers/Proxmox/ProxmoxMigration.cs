@@ -35,13 +35,15 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         if (!HasTime())
             return new(MigrationStage.Failed, $"The migration of {id} was cancelled or timed out before it began.");
 
-        List<string> options = [$"target={node}", "online=1", "with-local-disks=1"];
+        List<string> options = [.. MigrationOptions.Usual(id, node), "online=1"];
         if (limits.BandwidthBytes is { } bytes)
             options.Add(FormattableString.Invariant($"bwlimit={Math.Max(1, bytes / 1024)}"));
         if (Network is not null)
             options.Add($"migration_network={CidrOf(Network)}");
         if (await CarriesConntrackAsync(node).ConfigureAwait(false))
-            options.Add("with-conntrack-state=1");
+            options.Add($"{MigrationOptions.Conntrack}=1");
+        // Of two values for one parameter, the last counts.
+        options.AddRange(await cluster.TakeMigrationOptionsAsync(id, node).ConfigureAwait(false));
         // Proxmox logs while it copies, and raises the downtime until the migration converges.
         var migrating = helper.RunAsync(
             new(id, "migrate", [.. options], Timeout.InfiniteTimeSpan), CancellationToken.None,

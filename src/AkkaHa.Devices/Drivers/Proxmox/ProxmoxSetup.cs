@@ -15,6 +15,10 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Reads nodes, links and storages from Proxmox, takes over its watchdog, and checks all its nodes.</summary>
 internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterPlatform
 {
+    // The lock of a node that has died expires after 120 s.
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(130);
+    private static readonly TimeSpan LockPause = TimeSpan.FromSeconds(1);
+
     public override bool IsOffered => true;
 
     public override bool IsPresent => proxmox.IsPresent;
@@ -49,7 +53,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public override async Task PrepareAsync(SetupHost host, CancellationToken stop)
     {
-        var steps = new ToolSteps(host.Tools, host.Print);
+        await OpenFirewallAsync(host).ConfigureAwait(false);
+        var steps = new ToolSteps(host.Tools, _ => { });
         try
         {
             await steps.Run("systemctl", "enable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
@@ -61,7 +66,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         }
         catch (InvalidOperationException e)
         {
-            host.Print($"!!  {e.Message} Repeat that step, then run: akkaha proxmox watchdog");
+            host.Print($"!!  {e.Message} Fix that, then run: akkaha proxmox watchdog");
         }
     }
 
@@ -89,8 +94,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
             return [new(true, e.Message)];
         }
 
-        var firewall = new ProxmoxFirewall(proxmox, view, host.Tools);
-        var firewalls = Task.WhenAll(host.Nodes.Where(n => !n.IsArbiter).Select(n => firewall.Check(n, host.Nodes)));
+        var firewall = new ProxmoxFirewall(proxmox, host.Tools).CheckAsync(host.Nodes);
         var hook = ProxmoxDriverType.Hook(host.Node, host.Time);
         List<Finding> findings = [await hook.StatusAsync().ConfigureAwait(false), view.Corosync.Check()];
         findings.AddRange(await new HaExclusion(proxmox, view, host.Tools).CheckAsync().ConfigureAwait(false));
@@ -109,7 +113,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         }
 
         var problems = ProxmoxProblems.Of(host.Node.Name, proxmox, view, known).Select(p => new Finding(true, p.Text));
-        return [.. findings, .. problems, .. await firewalls.ConfigureAwait(false)];
+        return [.. findings, .. problems, await firewall.ConfigureAwait(false)];
     }
 
     public async Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node)
@@ -138,6 +142,39 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         return $"qm destroy {vmid} --purge";
     }
 
+    public async Task<T> ChangeVolumeGroupAsync<T>(string group, Func<Task<T>> change, TimeProvider time)
+    {
+        var (began, taken) = (time.GetTimestamp(), new List<ClusterLock>());
+        try
+        {
+            Directory.CreateDirectory(proxmox.Etc + "/priv/lock");
+            foreach (var storage in ProxmoxView.Read(proxmox).Storages.Values.Where(s => s.Property("vgname") == group))
+            {
+                var next = new ClusterLock(proxmox, $"storage-{storage.Name}");
+                while (!next.TryTake())
+                {
+                    if (time.GetElapsedTime(began) >= LockTimeout)
+                        throw new IOException($"Proxmox keeps the storage {storage.Name} locked. Try again later.");
+                    await Task.Delay(LockPause, time).ConfigureAwait(false);
+                }
+
+                taken.Add(next);
+            }
+
+            return await change().ConfigureAwait(false);
+        }
+        finally
+        {
+            taken.ForEach(each => each.Release());
+        }
+    }
+
+    public async Task OpenFirewallAsync(SetupHost host)
+    {
+        if (await new ProxmoxFirewall(proxmox, host.Tools).OpenAsync(host.Nodes).ConfigureAwait(false) is { } failure)
+            host.Print($"!!  Proxmox's firewall has no rules for AkkaHa: {failure}");
+    }
+
     // Only the section quorum.device.net has this key.
     public string? QuorumDevice(Func<string, string[]> readLines) => readLines(CorosyncFile)
         .Select(line => line.Split('#')[0].Split(':', 2, StringSplitOptions.TrimEntries))
@@ -148,7 +185,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
     public IReadOnlyList<string> ReplicatedStorages() =>
     [
         .. from storage in ProxmoxFile.Storages(ProxmoxHost.Lines(proxmox.Etc + "/storage.cfg")).Values
-           where storage.Type == "zfspool" && HoldsDisks(storage)
+           where storage is { Type: "zfspool", HoldsDisks: true }
                && ProxmoxFile.List(storage.Property("nodes") ?? "").Length != 1
            select storage.Name,
     ];
@@ -198,19 +235,16 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         }
     }
 
-    private static bool HoldsSharedDisks(ProxmoxStorage storage) => storage.IsProbed && HoldsDisks(storage);
+    private static bool HoldsSharedDisks(ProxmoxStorage storage) => storage is { IsProbed: true, HoldsDisks: true };
 
-    private static bool HoldsDisks(ProxmoxStorage storage) =>
-        !ProxmoxFile.IsOn(storage.Property("disable"))
-        && ProxmoxFile.List(storage.Property("content") ?? "images").Any(content => content is "images" or "rootdir");
-
-    private static string Settings(ProxmoxStorage storage, Func<string, string> quote)
+    private string Settings(ProxmoxStorage storage, Func<string, string> quote)
     {
         string? Text(string key, string? value) => value is null ? null : $"{key} = {quote(value)}";
         string? List(string key, string[] values) =>
             values.Length == 0 ? null : $"{key} = [{string.Join(", ", values.Select(quote))}]";
         var mount = storage.Property("is_mountpoint");
-        var (isExternal, keyring) = (storage.Keyring is not null, $"/etc/pve/priv/ceph/{storage.Name}.keyring");
+        var (isExternal, keyring) = (storage.Keyring is not null, $"{proxmox.Etc}/priv/ceph/{storage.Name}.keyring");
+        var ownConfig = Path.ChangeExtension(keyring, "conf");
         string?[] settings = storage.Type switch
         {
             "rbd" =>
@@ -222,6 +256,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
                 isExternal
                     ? List("monitors", ProxmoxFile.List(storage.Property("monhost")!))
                     : Text("config-file", "/etc/pve/ceph.conf"),
+                Text("config-file", isExternal && File.Exists(ownConfig) ? ownConfig : null),
             ],
             "lvm" => ["type = lvm, shared = on", Text("path", $"/dev/{storage.Property("vgname")}")],
             "nfs" or "cifs" or "cephfs" or "glusterfs" => [$"type = {storage.Type}", Text("path", storage.Root)],

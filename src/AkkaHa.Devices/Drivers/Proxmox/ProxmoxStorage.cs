@@ -45,9 +45,18 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <summary>The root directory of a file-based storage.</summary>
     public string Root => (Property("path") ?? $"/mnt/pve/{Name}").TrimEnd('/');
 
-    private bool HasSharedBackend =>
-        Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs" or "drbd"
-        || IsMarkedShared;
+    /// <summary>Whether only Proxmox's own code can say if it is shared, as for a third party's plugin.</summary>
+    public bool IsOfUnknownType =>
+        !HasSharedBackend && Type is not ("dir" or "btrfs" or "lvm" or "lvmthin" or "zfspool" or "esxi");
+
+    /// <summary>Whether it is enabled, and has any content that is not known to be something else than disks.</summary>
+    public bool HoldsDisks => !ProxmoxFile.IsOn(Property("disable"))
+        && ProxmoxFile.List(Property("content") ?? Images)
+            .Any(content => content is not ("iso" or "vztmpl" or "backup" or "snippets" or "import" or "none"));
+
+    private bool HasSharedBackend => IsMarkedShared
+        || Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs" or "drbd"
+            or "nvmeof" or "pbs";
 
     private string ImageDirectory => DirectoryOf(Images, Images);
 
@@ -73,7 +82,7 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
             return user is null ? path : $"{path}:id={user}";
         var hosts = string.Join(';', ProxmoxFile.List(monitors).Select(HostText.Bracketed))
             .Replace(":", "\\:", StringComparison.Ordinal);
-        return $"{path}:mon_host={hosts}:auth_supported=cephx:id={user ?? "admin"}:keyring={Keyring}";
+        return $"{path}:mon_host={hosts}:auth_client_required=cephx:id={user ?? "admin"}:keyring={Keyring}";
     }
 
     /// <summary>The path of an external Ceph cluster's keyring on each host; null for other storages.</summary>

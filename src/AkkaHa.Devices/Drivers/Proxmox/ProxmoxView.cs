@@ -26,8 +26,16 @@ internal sealed record ProxmoxConfig(
     /// <summary>Ignores the lock of a hibernated guest: no operation holds it, and the guest starts with it.</summary>
     internal bool IsLocked => Lock is not (null or "suspended");
 
-    /// <summary>Whether the operation that set its lock leaves the disks unusable if it is interrupted.</summary>
-    internal bool MayBeIncomplete => Lock is "rollback" or "create" or "clone" or "destroyed";
+    /// <summary>
+    /// Whether the operation that set its lock may leave the disks unusable if it is interrupted, as a rollback or an
+    /// import does. So may one that a later Proxmox adds.
+    /// </summary>
+    internal bool MayBeIncomplete => IsLocked && !MayBeMounted
+        && Lock is not ("backup" or "migrate" or "snapshot" or "snapshot-delete" or "suspending");
+
+    /// <summary>Whether the operation that set its lock holds mounts of its volumes, which outlive the guest.</summary>
+    internal bool MayBeMounted =>
+        (Id.Kind, Lock) is (_, "mounted" or "fstrim" or "disk") or (ResourceKind.Ct, "backup");
 
     /// <summary>Whether it is a placeholder, or still names the disks of a clone's source.</summary>
     internal bool IsBeingCreated => Lock is "create" or "clone";

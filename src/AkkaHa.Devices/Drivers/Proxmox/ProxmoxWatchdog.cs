@@ -28,6 +28,9 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     private static WatchdogFacts? Facts(ProxmoxHost host) =>
         new WatchdogDevices(host.Root + WatchdogFacts.SysfsDirectory).Facts(Device);
 
+    /// <summary>Why AkkaHa could not fence by the watchdog that Proxmox's HA fences by; null if it could.</summary>
+    public string? Obstacle => Facts(host) is { } facts ? ObstacleOf(facts, provesWithSoftdog: true) : null;
+
     /// <summary>Accepts the risks of this host's watchdog that Proxmox's HA has taken so far.</summary>
     public async Task<string> Inherit(bool acceptsSoftdog, bool acceptsHost)
     {
@@ -54,10 +57,8 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
             return "AkkaHa has the watchdog already.";
         if (Facts(host) is not { } facts)
             return "This host has no watchdog, so failover needs a fence device.";
-        if (facts.Warning(provesWithSoftdog) is { } warning)
-            return $"watchdog-mux keeps the watchdog of this host: {warning}.";
-        if (facts.NoWayOut == true)
-            return "watchdog-mux keeps the watchdog: its driver has nowayout set, so a handover would reset this host.";
+        if (ObstacleOf(facts, provesWithSoftdog) is { } obstacle)
+            return $"watchdog-mux keeps the watchdog of this host: {obstacle}.";
         if (view.Guests.Keys.Any(view.HasOtherManager))
             return "watchdog-mux keeps the watchdog while ha-manager has guests. Next: akkaha proxmox switch-over";
 
@@ -113,6 +114,9 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
         File.Delete(DropIn);
         await Systemctl(["daemon-reload"]).ConfigureAwait(false);
     }
+
+    private static string? ObstacleOf(WatchdogFacts facts, bool provesWithSoftdog) => facts.Warning(provesWithSoftdog)
+        ?? (facts.NoWayOut == true ? "its driver has nowayout set, so a handover would reset the host" : null);
 
     private Task Systemctl(string[] arguments) => run(["systemctl", .. arguments]);
 }

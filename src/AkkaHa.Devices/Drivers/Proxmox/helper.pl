@@ -4,6 +4,7 @@
 #                 its process id, reads a request, and sends the task's log. Ends when idle, or with its input.
 #   KIND VERB VMID [NAME=VALUE]...
 #                 Carries out this one request.
+#   check CALL... Prints what Proxmox would not accept of each call, given as 'KIND VERB [NAME]...'. Changes nothing.
 #
 # The last line of the output begins with TASK OK, TASK WARNINGS or TASK ERROR.
 use strict;
@@ -111,6 +112,23 @@ sub serve {
     }
 }
 
+sub check_call {
+    my ($kind, $verb, @names) = split ' ', $_[0];
+    die $load_errors{$kind} if $load_errors{$kind};
+    my ($module, $method) = @{ $methods{$kind}{$verb} };
+    my $accepted = $module->map_method_by_name($method)->{parameters}{properties};
+    my %given = map { $_ => 1 } qw(node vmid), @names;
+    $accepted->{$_} or die "${module}::$method has no parameter '$_'\n" for sort keys %given;
+    $given{$_} or $accepted->{$_}{optional} or die "${module}::$method needs the parameter '$_'\n" for keys %$accepted;
+}
+
+sub check {
+    load($_) for qw(vm ct);
+    eval { check_call($_); 1 } or print $@ =~ s/\n.*//sr, "\n" for @_;
+    PVE::Tools->can('upid_decode') or print "PVE::Tools has no upid_decode\n";
+    PVE::RPCEnvironment->can($_) or print "PVE::RPCEnvironment has no $_\n" for qw(init init_request set_user);
+}
+
 $0 = 'akkaha-proxmox-helper';
 $ENV{PATH} = '/usr/sbin:/usr/bin:/sbin:/bin';
 # A task goes on when the daemon restarts, or SSH disconnects.
@@ -118,6 +136,10 @@ $SIG{PIPE} = 'IGNORE';
 if ($ARGV[0] eq 'serve') {
     serve($ARGV[1]);
     POSIX::_exit(0);
+}
+if ($ARGV[0] eq 'check') {
+    check(@ARGV[1 .. $#ARGV]);
+    exit(0);
 }
 load($ARGV[0]);
 run(@ARGV);

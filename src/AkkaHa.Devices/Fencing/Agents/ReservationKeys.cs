@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Fencing.Agents;
 

@@ -76,6 +76,13 @@ internal interface IClusterPlatform
     /// <exception cref="IOException">The platform does not answer. The call may also block.</exception>
     IReadOnlyList<string> ReplicatedStorages();
 
+    /// <summary>Changes a shared volume group under the platform's lock, which alone protects its metadata.</summary>
+    /// <exception cref="IOException">The lock stays taken, or the platform does not answer.</exception>
+    Task<T> ChangeVolumeGroupAsync<T>(string group, Func<Task<T>> change, TimeProvider time);
+
+    /// <summary>Has the platform's firewall admit the nodes to each other. It prints a failure.</summary>
+    Task OpenFirewallAsync(SetupHost host);
+
     /// <summary>The numbers of all its guests and templates.</summary>
     IEnumerable<int> GuestNumbers();
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Hypervisors;
@@ -26,6 +27,9 @@ internal interface ISharedDefinitions : IDefinitionStore
 {
     /// <summary>Its HA configuration; null if it has none.</summary>
     IPlatformHa? Ha => null;
+
+    /// <summary>The node's problems that do not keep it from starting guests. It does not block.</summary>
+    IReadOnlyList<Problem> Problems => [];
 
     void Know(FenceEvidence evidence);
 

@@ -14,6 +14,13 @@ internal sealed record ProxmoxHost(string Root = "")
 
     internal string Systemctl => Root + "/usr/bin/systemctl";
 
+    internal string Perl => Root + "/usr/bin/perl";
+
+    internal string Pvesh => Root + "/usr/bin/pvesh";
+
+    /// <summary>Where its Perl modules are.</summary>
+    internal string Modules => Root + "/usr/share/perl5/PVE";
+
     public bool IsPresent => File.Exists(Tool("qm")) && Directory.Exists(Etc);
 
     public string Tool(string name) => $"{Root}/usr/sbin/{name}";

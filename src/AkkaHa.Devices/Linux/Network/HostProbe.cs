@@ -14,6 +14,7 @@ namespace AkkaHa.Devices.Linux.Network;
 internal sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
 {
     private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BlockedAfter = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc />
     public async Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default) =>
@@ -46,7 +47,14 @@ internal sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvi
         return result;
     }
 
-    private async Task<HostReply> ConnectAsync(ProbeAddress target, TimeSpan timeout, CancellationToken stop)
+    /// <summary>Whether a connection to another host fails. False if that cannot be tried.</summary>
+    public async Task<bool> IsBlockedAsync(ProbeAddress target, CancellationToken stop) =>
+        await TryConnectAsync(target, BlockedAfter, stop).ConfigureAwait(false) is HostReply.Silent or HostReply.Reset;
+
+    private async Task<HostReply> ConnectAsync(ProbeAddress target, TimeSpan timeout, CancellationToken stop) =>
+        await TryConnectAsync(target, timeout, stop).ConfigureAwait(false) ?? HostReply.Silent;
+
+    private async Task<HostReply?> TryConnectAsync(ProbeAddress target, TimeSpan timeout, CancellationToken stop)
     {
         try
         {
@@ -54,7 +62,7 @@ internal sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvi
                 .ConfigureAwait(false);
             // This host's own kernel would answer for nodes that share its network stack, as in a lab.
             if (IPAddress.IsLoopback(address) || Interfaces.With(address) is not null)
-                return HostReply.Silent;
+                return null;
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(address, target.Port, stop).AsTask().WaitAsync(timeout, time, stop)
                 .ConfigureAwait(false);

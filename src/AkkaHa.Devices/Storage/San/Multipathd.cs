@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage.San;

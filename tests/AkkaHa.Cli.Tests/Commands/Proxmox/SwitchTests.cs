@@ -1,3 +1,4 @@
+using AkkaHa.Cli.Assess.Output;
 using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -20,7 +21,9 @@ public sealed class SwitchTests : IToolRunner, IDisposable
     private readonly List<ResourceRecord> _journal = [Record(ResourceId.Vm(101), RequestedState.Stopped)];
     private readonly List<string> _calls = [];
     private readonly List<string> _printed = [];
-    private string _versionOfB = "0.6.0";
+    private string _versionOfB = "0.7.0";
+    private string? _problemWithAkkaHa;
+    private string _watchdogOfA = "";
     private int? _failingCall;
 
     public SwitchTests()
@@ -91,12 +94,18 @@ public sealed class SwitchTests : IToolRunner, IDisposable
     }
 
     [Theory]
-    [InlineData("version", "b has AkkaHa 0.5.0")]
+    [InlineData("version", "b has AkkaHa 0.6.0")]
+    [InlineData("qdevice", "akkaha setup --join a --name qdevice --arbiter qdevice")]
+    [InlineData("loss", "- vm:100 would stay down if a failed: its data differs")]
+    [InlineData("watchdog", "if a failed: AkkaHa cannot use the watchdog of a: it has nowayout")]
     [InlineData("offline", "b is offline")]
     [InlineData("fence", "vm:100 is in the state 'fence'")]
     public async Task Going_in_changes_nothing_while_a_node_or_guest_is_not_ready(string fault, string reason)
     {
-        _versionOfB = fault == "version" ? "0.5.0" : "0.6.0";
+        _versionOfB = fault == "version" ? "0.6.0" : "0.7.0";
+        _problemWithAkkaHa = fault == "loss" ? "its data differs" : null;
+        _watchdogOfA = fault == "watchdog" ? "it has nowayout\n" : "\n";
+        Write("etc/pve/corosync.conf", fault == "qdevice" ? "host: 10.0.0.9" : "");
         Members(isBOnline: fault != "offline");
         Status(fault == "fence" ? "fence" : "started");
 
@@ -107,9 +116,28 @@ public sealed class SwitchTests : IToolRunner, IDisposable
     }
 
     [Fact]
+    public async Task A_loss_that_the_operator_allows_is_named_in_the_plan()
+    {
+        _problemWithAkkaHa = "its data differs";
+
+        await Switch(allowsLosses: true).Run(() => Task.FromResult(true));
+
+        Assert.Single(_printed, line => line.Contains("would stay down", StringComparison.Ordinal));
+        AssertIn();
+    }
+
+    [Theory]
+    [InlineData(2, 3, true)]
+    [InlineData(1, 3, false)]
+    [InlineData(0, 3, false)]
+    [InlineData(2, 4, false)]
+    public void The_package_is_removed_only_if_the_other_nodes_keep_a_majority(int others, int nodes, bool isAllowed) =>
+        Assert.Equal(isAllowed, RemovalCheck.Refusal(others, nodes) is null);
+
+    [Fact]
     public async Task A_plan_that_is_not_confirmed_changes_nothing()
     {
-        await new SwitchOver(Steps(), "ha").Run(() => Task.FromResult(false));
+        await Switch().Run(() => Task.FromResult(false));
 
         Assert.Contains("  - write vm:101 and their rules to /etc/pve/ha", _printed);
         Assert.Empty(_calls);
@@ -173,7 +201,9 @@ public sealed class SwitchTests : IToolRunner, IDisposable
         switch (line.Split(' '))
         {
             case ["akkaha", "--version"]:
-                return Result(0, command.Arguments[^2] == "root@b" ? _versionOfB : "0.6.1+abc");
+                return Result(0, command.Arguments[^2] == "root@b" ? _versionOfB : "0.7.1+abc");
+            case [.., "watchdog", "--check"]:
+                return Result(0, command.Arguments[^2] == "root@a" ? _watchdogOfA : "");
             case ["systemctl", "is-enabled", ..]:
                 return Result(0, _host.IsHaManagerMasked ? "masked\nmasked\n" : "enabled\nmasked\n");
             case var _ when !Succeeds(line):
@@ -202,6 +232,9 @@ public sealed class SwitchTests : IToolRunner, IDisposable
     private static ResourceRecord Record(ResourceId id, RequestedState state) => new(
         new(id, Guid.Empty, "", 1, 1, []) { Driver = new(DriverDefinition.Proxmox) }, state, ActualState.Stopped);
 
+    private static NodeStatus Online(string node) =>
+        new(new(node), "online", "", "", true, true, "", false) { Facts = NodeFacts.HasNoFenceDevice };
+
     private bool Succeeds(string call)
     {
         _calls.Add($"{Pins}: {call}");
@@ -223,7 +256,7 @@ public sealed class SwitchTests : IToolRunner, IDisposable
             {
                 AnsweredBy = new("a"),
                 ShutdownPolicy = ShutdownPolicy.Migrate,
-                Nodes = [.. _nodes.Select(node => new NodeStatus(new(node), "online", "", "", true, true, "", false))],
+                Nodes = [.. _nodes.Select(Online)],
             },
             ResourceQuery => new ResourceReply([.. _journal], [], []),
             Submit { Command: SetMaintenance set } when Succeeds($"maintenance {set.Node}") => new CommandAccepted(1),
@@ -238,7 +271,23 @@ public sealed class SwitchTests : IToolRunner, IDisposable
         PollInterval = TimeSpan.Zero,
     };
 
-    private Task GoIn() => new SwitchOver(Steps(), "ha").Run(() => Task.FromResult(true));
+    // The second guest would stay down under either manager.
+    private SwitchOver Switch(bool allowsLosses = false)
+    {
+        List<GuestFate> guests =
+        [
+            new("vm:100", "a", Fate.Returns, "b", 130) { ProblemWithAkkaHa = _problemWithAkkaHa },
+            new("vm:102", "a", Fate.StaysDown, null, null) { ProblemWithAkkaHa = "it has a local disk" },
+        ];
+        return new(Steps(), "ha")
+        {
+            AllowsLosses = allowsLosses,
+            Assess = () => Task.FromResult(new Report("", "", default, 0, "", [new(["a"], true, guests)], [], [])),
+            OpenFirewall = () => Task.CompletedTask,
+        };
+    }
+
+    private Task GoIn() => Switch().Run(() => Task.FromResult(true));
 
     private Task GoOut() => new SwitchBack(Steps()).Run(() => Task.FromResult(true));
 
@@ -258,7 +307,10 @@ public sealed class SwitchTests : IToolRunner, IDisposable
 
     private void Members(bool isBOnline) => Write(
         "etc/pve/.members",
-        $$"""{"nodename": "a", "nodelist": {"a": {"online": 1}, "b": {"online": {{(isBOnline ? 1 : 0)}} } } }""");
+        $$"""
+        {"nodename": "a", "cluster": {"quorate": 1},
+         "nodelist": {"a": {"online": 1}, "b": {"online": {{(isBOnline ? 1 : 0)}} } } }
+        """);
 
     private void Status(string state) => Write(
         "etc/pve/ha/manager_status",

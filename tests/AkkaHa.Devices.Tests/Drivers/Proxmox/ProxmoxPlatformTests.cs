@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
@@ -14,11 +15,12 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     private const string Guard = "local:snippets/akkaha-guard";
 
     [Fact]
-    public async Task A_fence_and_its_failover_become_tasks_in_one_call()
+    public async Task A_fence_its_failover_and_a_refusal_become_tasks_in_one_call()
     {
         var writer = new TaskWriter(new(_b.Host, Real.Tools, TimeProvider.System)) { QuietTime = TimeSpan.Zero };
         writer.Add(new(InterventionKind.Fence, null, new("a"), "off"), page: null);
         writer.Add(new(InterventionKind.Failover, _vm, new("b"), "moved"), "https://b/");
+        writer.Add(new(InterventionKind.Request, _vm, new("b"), "dropped") { IsFailure = true }, page: null);
         using var stop = new CancellationTokenSource();
 
         _ = writer.RunAsync(stop.Token);
@@ -26,7 +28,8 @@ public sealed class ProxmoxPlatformTests : StandInCluster
         await stop.CancelAsync();
 
         Assert.Matches(
-            "^akkaha-fence\na\n.* off\n.*akkaha events a\nakkaha-failover\n100\n.* moved\n.*https://b/#/guest/vm:100$",
+            "^akkaha-fence\na\n.* off\n.*akkaha events a\n\nakkaha-failover\n100\n.* moved\n.*https://b/#/guest/vm:100"
+            + "\n\nakkaha-request\n100\n.* dropped\n.*\ndropped$",
             await File.ReadAllTextAsync(_folder["written-tasks"]));
     }
 
@@ -217,6 +220,27 @@ public sealed class ProxmoxPlatformTests : StandInCluster
         await source.Driver.CopyToSwitchOverAsync(_vm, "b", new MigrationLimits(), _ => { });
 
         Assert.Equal(
-            $"b {expected} --with-local-disks", await File.ReadAllTextAsync(_folder["migrate-options"]));
+            $"b --force {expected} --with-local-disks", await File.ReadAllTextAsync(_folder["migrate-options"]));
+    }
+
+    [Fact]
+    public async Task The_options_of_a_request_reach_its_live_or_offline_migration_once()
+    {
+        Directory.CreateDirectory(_b.Host.Etc + "/ha");
+        var options = new MigrationOptions(_b.Host, TimeProvider.System);
+        void Request(string node) => options.Keep(new("", _vm, new(node), MoveKind.Migrate) { Options = ["skip=1"] });
+
+        Request("b");
+        await _a.Driver.CopyToSwitchOverAsync(_vm, "b", new MigrationLimits(), _ => { });
+        Assert.Equal("b --force --online --skip --with-local-disks", File.ReadAllText(_folder["migrate-options"]));
+        Assert.Empty(options.Take(_vm, "b"));
+
+        await Until(() => ProxmoxView.Read(_a.Host).IsElsewhere(_vm));
+        Request("a");
+        await Boot();
+        Assert.Equal("a --force --skip --with-local-disks", File.ReadAllText(_folder["migrate-options"]));
+
+        Request("b");
+        Assert.Empty(options.Take(_vm, "c"));
     }
 }

@@ -10,16 +10,15 @@ namespace AkkaHa.Devices.Drivers.Proxmox.Ha;
 /// <summary>Reads and writes Proxmox's HA files. Every call goes to pmxcfs, and may block or throw.</summary>
 internal sealed class HaFolder(ProxmoxHost host)
 {
-    private const uint LockMode = 0b111_000_000;
+    public const string Domain = "ha";
 
     private static readonly TimeSpan RenameTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HaLocks _locks = new(host);
+    private readonly ClusterLock _domain = new(host, $"domain-{Domain}");
     private readonly ConcurrentDictionary<string, string?> _lastRead = new();
 
-    private string Lock => host.Etc + "/priv/lock/domain-ha";
-
-    private string Modules => host.Root + "/usr/share/perl5/PVE/HA";
+    private string Modules => host.Modules + "/HA";
 
     /// <summary>The installed modules are asked, since a backport can have a feature before its version does.</summary>
     public HaFeatures Features() => new(
@@ -46,7 +45,7 @@ internal sealed class HaFolder(ProxmoxHost host)
     /// <summary>Changes the files under Proxmox's lock. False if that is taken, or the change returns null.</summary>
     public bool TryChange(Func<HaTexts, HaTexts?> change)
     {
-        if (!TryLock())
+        if (!_domain.TryTake())
             return false;
         try
         {
@@ -62,7 +61,7 @@ internal sealed class HaFolder(ProxmoxHost host)
         }
         finally
         {
-            Directory.Delete(Lock);
+            _domain.Release();
         }
     }
 
@@ -76,7 +75,7 @@ internal sealed class HaFolder(ProxmoxHost host)
             _locks.Pin(node.Name.Value);
         Write("ha/manager_status", HaStatusFiles.Manager(status, now));
         foreach (var node in agents.Where(node => Directory.Exists($"{host.Etc}/nodes/{node.Name}")))
-            Write($"nodes/{node.Name}/lrm_status", HaStatusFiles.Agent(node.Agent!.Value, now));
+            Write($"nodes/{node.Name}/lrm_status", HaStatusFiles.Agent(node, now));
     }
 
     private string Instance()
@@ -84,26 +83,6 @@ internal sealed class HaFolder(ProxmoxHost host)
         _ = File.ReadAllText(host.Etc + "/.members");
         var versions = TryRead(host.Etc + "/.version") ?? "";
         return Array.Find(versions.Split(','), part => part.Contains("starttime", StringComparison.Ordinal)) ?? "";
-    }
-
-    private bool TryLock()
-    {
-        if (LibC.Mkdir(Lock, LockMode) == 0)
-            return true;
-        var errno = Marshal.GetLastPInvokeError();
-        if (errno != LibC.EExist)
-            throw new IOException($"{Lock} cannot be created: {LibC.Describe(errno)}");
-        try
-        {
-            // This asks pmxcfs to delete the lock if it has expired.
-            Directory.SetLastWriteTimeUtc(Lock, DateTime.UnixEpoch);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It has not expired, or has just been released.
-        }
-
-        return false;
     }
 
     public bool Mentions(string module, string word) =>

@@ -48,6 +48,7 @@ internal sealed class HaParser
 
     public static HaRequest Request(string line) => ProxmoxFile.List(line) switch
     {
+        [['{', ..], ..] => (HaRequest?)JsonRequest.Read(line) ?? new HaRequest.Unknown(line),
         [("migrate" or "relocate") and var verb, var guest, var node]
             when ResourceId.TryParse(guest, out var id) && NodeName.IsValid(node) =>
             new HaRequest.Move(line, id, new(node), verb == "migrate" ? MoveKind.Migrate : MoveKind.Relocate),

@@ -32,18 +32,27 @@ internal static class HaStatusFiles
         return file.ToJsonString();
     }
 
-    public static string Agent(HaAgentMode mode, DateTimeOffset now) => new JsonObject
+    public static string Agent(HaNode node, DateTimeOffset now) => new JsonObject
     {
         ["timestamp"] = now.ToUnixTimeSeconds(),
-        ["state"] = mode switch
+        ["state"] = node.Agent switch
         {
             HaAgentMode.Maintenance => "maintenance",
             HaAgentMode.Disarm => "wait_for_agent_lock",
             _ => "active",
         },
-        ["mode"] = Word(mode),
+        ["mode"] = Mode(node),
         ["results"] = new JsonObject(),
     }.ToJsonString();
+
+    // The HA panel shows an unknown mode as it is, and no other free text: "pve1 (active, AkkaHa mode, ...)". Proxmox
+    // acts only on the other modes, and monitoring tools find the first word that they expect.
+    private static string Mode(HaNode node) => node switch
+    {
+        { Agent: HaAgentMode.Active, Unprotected: "" } => "active, AkkaHa",
+        { Agent: HaAgentMode.Active } => $"active, UNPROTECTED {node.Unprotected}, AkkaHa",
+        _ => Word(node.Agent!.Value),
+    };
 
     private static JsonNode Service(HaGuest guest)
     {

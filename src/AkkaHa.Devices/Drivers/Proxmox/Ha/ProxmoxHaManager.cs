@@ -88,8 +88,12 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
         _published = (status, last?.RefreshedAt ?? cluster.Time.GetTimestamp());
     }
 
-    public Task<bool> TakeAsync(QueueStep step) =>
-        CallAsync(() => _folder.TryChange(texts => HaEditor.After(texts, step)));
+    public Task<bool> TakeAsync(QueueStep step) => CallAsync(() =>
+    {
+        foreach (var move in step.Taken.OfType<HaRequest.Move>())
+            new MigrationOptions(cluster.Host, cluster.Time).Keep(move);
+        return _folder.TryChange(texts => HaEditor.After(texts, step));
+    });
 
     public async Task WriteAsync(HaConfig present, HaConfig wanted)
     {

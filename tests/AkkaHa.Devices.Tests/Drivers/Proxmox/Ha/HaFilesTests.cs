@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Nodes;
 using AkkaHa.Core.Decisions.Following;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -75,8 +76,60 @@ public sealed class HaFilesTests
     [InlineData("stop vm:100 -1", nameof(HaRequest.Unknown))]
     [InlineData("disarm-ha later", nameof(HaRequest.Unknown))]
     [InlineData("migrate vm:100 b/c", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","sid":"vm:100","task":"migrate"}""", nameof(HaRequest.Move))]
+    [InlineData("""{"node":"b","sid":"vm:100","task":"teleport"}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","sid":"vm:100","task":"migrate","after":5}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"sid":"vm:100","task":"migrate"}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","sid":"vm:100","task":1}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","options":[],"sid":"vm:100","task":"migrate"}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","options":{"vmid":"7"},"sid":"vm:100","task":"migrate"}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","options":{"a":"\t"},"sid":"vm:100","task":"migrate"}""", nameof(HaRequest.Unknown))]
+    [InlineData("""{"node":"b","sid":"vm:1""", nameof(HaRequest.Unknown))]
     public void Every_verb_is_read(string line, string kind) =>
         Assert.Equal(kind, HaParser.Request(line).GetType().Name);
+
+    [Fact]
+    public void The_request_of_the_Migrate_dialog_keeps_its_options()
+    {
+        const string Line = """{"node":"b","options":{"with-conntrack-state":"1"},"sid":"vm:100","task":"migrate"}""";
+
+        var move = Assert.IsType<HaRequest.Move>(HaParser.Request(Line));
+
+        Assert.Equal("vm:100 b Migrate", $"{move.Id} {move.Target} {move.Kind}");
+        Assert.Equal(["with-conntrack-state=1"], move.Options);
+    }
+
+    [Fact]
+    public void No_damage_to_a_request_makes_the_reader_fail()
+    {
+        const string Line = """{"node":"b","options":{"a":"1","b":2},"sid":"vm:100","task":"migrate"}""";
+        const string Letters = "{}[]\":,\\u0d8 1";
+        var random = new Random(135);
+
+        var requests = Enumerable.Range(0, 5000).Select(_ => HaParser.Request(
+            Line.Remove(random.Next(1, Line.Length - 3), random.Next(4))
+                .Insert(random.Next(1, Line.Length - 3), random.GetString(Letters, random.Next(4)))));
+
+        Assert.Equal(["Move", "Unknown"], requests.Select(request => request.GetType().Name).Distinct().Order());
+    }
+
+    [Fact]
+    public void The_panel_names_AkkaHa_and_the_unprotected_guests_of_each_node()
+    {
+        var (a, b, c) = (new NodeName("a"), new NodeName("b"), new NodeName("c"));
+        ImmutableList<HaGuest> guests =
+            [.. Enumerable.Range(100, 13).Select(n => new HaGuest(ResourceId.Vm(n), a, HaGuestState.Started, 1))];
+        HaNode Node(NodeName name, HaAgentMode mode) => new(name, HaNodeState.Online, false, mode);
+        ImmutableList<HaNode> nodes =
+            [Node(a, HaAgentMode.Active), Node(b, HaAgentMode.Active), Node(c, HaAgentMode.Maintenance)];
+        var status = new HaStatus(a, nodes, guests, null);
+
+        var modes = status.Naming([.. guests.Skip(1).Select(guest => guest.Id)]).Nodes
+            .Select(node => JsonNode.Parse(HaStatusFiles.Agent(node, default))!["mode"]!.ToString()).ToList();
+
+        Assert.Matches("^active, UNPROTECTED vm:101 .* vm:110 and 2 more, AkkaHa$", modes[0]);
+        Assert.Equal(["active, AkkaHa", "maintenance"], modes[1..]);
+    }
 
     [Fact]
     public void Taking_a_stop_changes_only_its_own_lines()

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Storage.San;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>The output of a tool, or the reason why there is none.</summary>
 internal sealed record ToolAnswer(string Output, string? Problem)
@@ -11,8 +11,8 @@ internal sealed record ToolAnswer(string Output, string? Problem)
         .Select(line => line.Split('|', StringSplitOptions.TrimEntries));
 }
 
-/// <summary>Runs the commands of LVM and multipath. A failure is returned, not thrown.</summary>
-internal static class SanTools
+/// <summary>Runs a tool for its output. A failure is returned, not thrown.</summary>
+internal static class ToolQuestions
 {
     private static readonly Dictionary<string, string?> Environment =
         new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null, ["LVM_SUPPRESS_FD_WARNINGS"] = "1" };
