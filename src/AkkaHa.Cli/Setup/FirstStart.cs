@@ -80,7 +80,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         if (target is not null)
             steps.Add($"akkaha {string.Join(' ', drill)}");
         if (target is { } host && settings.FenceLevels.ContainsKey(host) && FailureOutlook.HasProvingWatchdog(settings))
-            steps.Add($"akkaha drill run power-off {host} --watchdog --rto 90s");
+            steps.Add($"akkaha drill run power-off {host} --watchdog --rto 150s");
         if (steps.Count > 0)
             Console.WriteLine($"{Environment.NewLine}Next:");
         foreach (var step in steps)

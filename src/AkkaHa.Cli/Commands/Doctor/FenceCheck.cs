@@ -36,7 +36,7 @@ internal static class FenceCheck
         var unmeasured = reset.Basis == ResetBasis.Derived
             ? "Its chip counts twice, so its timeout was halved. That is not measured yet"
             : "Its reset is not measured";
-        var drill = $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s";
+        var drill = $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 150s";
         return new(false, $"{unmeasured}, so {time} are assumed. On another node, run: {drill}") { IsOpen = true };
     }
 
