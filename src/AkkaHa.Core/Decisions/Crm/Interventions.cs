@@ -16,6 +16,9 @@ internal sealed class Interventions
 
     private sealed record Cause(NodeName From, string Why, bool IsPlanned)
     {
+        /// <summary>Whether a move was ordered. A guest whose node reboots may well start there again.</summary>
+        public bool IsMove { get; init; }
+
         /// <summary>Why the last attempt to start it has failed.</summary>
         public string? Failure { get; init; }
     }
@@ -39,7 +42,7 @@ internal sealed class Interventions
         if (command is LoseNode loss)
             _losses[loss.Boot] = loss.Reason;
         if (command is MoveResource move && before.Resources[move.Id].Owner is { } owner)
-            _causes[move.Id] = new(owner.Node, move.Why, IsPlanned: true);
+            _causes[move.Id] = new(owner.Node, move.Why, IsPlanned: true) { IsMove = true };
         if (command is PlaceStart place && CauseOf(before.Resources[place.Id], before) is { } found)
             _causes.TryAdd(place.Id, found);
         if (command is ReleaseGuest { Reason: { } reason } exit && _causes.TryGetValue(exit.Id, out var open)
@@ -75,7 +78,7 @@ internal sealed class Interventions
             (false, true) => (InterventionKind.Move, $"was moved from {cause.From} to {node}"),
             (false, false) => (InterventionKind.Failover, $"has failed over from {cause.From} to {node}"),
         };
-        var isFailure = node == cause.From && cause.IsPlanned;
+        var isFailure = node == cause.From && cause.IsMove;
         var why = isFailure ? cause.Failure ?? cause.Why : cause.Why;
         return new(kind, id, node, $"{id} {text}: {why}") { IsFailure = isFailure };
     }
