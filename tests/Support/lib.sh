@@ -6,13 +6,14 @@ checkout="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 # shellcheck disable=SC2034
 program="${AKKAHA:-$checkout/src/AkkaHa.Cli/bin/Release/net11.0/akkaha}"
 
-# needs NEED...: exits as skipped unless each is there. A need is 'root', a program, or an absolute path.
+# needs NEED...: exits as skipped unless each is there. A need is 'root', a program, an absolute path, or '$VARIABLE'.
 needs() {
   local need missing=()
   for need in "$@"; do
     case "$need" in
       root) [ "$(id -u)" = 0 ] ;;
       /*) [ -e "$need" ] ;;
+      \$*) printenv "${need#\$}" >/dev/null ;;
       *) command -v "$need" >/dev/null ;;
     esac || missing+=("$need")
   done

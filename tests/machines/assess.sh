@@ -62,8 +62,9 @@ pgrep -f '^[^ ]*(qemu-system|kvm|akkaha)'
 true
 END
   done
-  find "$MACHINES/vm" -name '*.boots' -o -printf '%p %s %T@ %C@\n' | sort
+  find_shared -name '*.boots' -o -printf '%p %s %T@ %C@\n' | sort
 }
+find_shared() { find "$MACHINES/vm" "$@"; }
 
 # changes_nothing COMMAND...
 changes_nothing() {

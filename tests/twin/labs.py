@@ -18,6 +18,7 @@ from typing import Any
 HERE = Path(__file__).resolve().parent
 NODES = ("pve1", "pve2", "pve3")
 PLAIN = "pve4"
+SKIPPED = 77
 # A hung command holds up its whole batch.
 COMMAND_SECONDS = 240
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "HOME": "/root"} | {
@@ -40,7 +41,6 @@ def child_of(process: int) -> int:
 
 class Lab(ABC):
     migration_uri: str
-    platform_check = "virsh uri"
 
     def __init__(self) -> None:
         self.inits: dict[str, int] = {}
@@ -96,7 +96,7 @@ class Lab(ABC):
                 each["condition"] == "online" for each in status["nodes"])
 
         until(is_online, f"{node} to see all nodes online")
-        until(lambda: self.run(node, self.platform_check).returncode == 0, f"'{self.platform_check}' on {node}")
+        until(lambda: self.run(node, "virsh uri").returncode == 0, f"libvirt on {node}")
 
 
 class Containers(Lab):

@@ -1,9 +1,9 @@
 """What holds only under AkkaHa: what it shows in Proxmox, and what it checks and refuses."""
 import json
 
-from labs import NODES
 from proxmox_cluster import Guest, ProxmoxCluster, add_all
 from proxmox_commands import expect, expect_view, running
+from proxmox_hosts import NODES
 
 PVE1, PVE2, PVE3 = NODES
 API = "/usr/share/perl5/PVE/API2/HA/Resources.pm"

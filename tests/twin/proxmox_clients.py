@@ -4,9 +4,9 @@ import shlex
 import time
 from typing import Any
 
-from labs import NODES
 from proxmox_cluster import Guest, ProxmoxCluster, add_all
 from proxmox_commands import expect, expect_view, running, stopped
+from proxmox_hosts import NODES
 
 PVE1, PVE2, PVE3 = NODES
 RESOURCES = "/cluster/ha/resources"

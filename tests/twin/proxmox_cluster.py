@@ -1,21 +1,23 @@
-"""Running machines of tests/machines that have Proxmox, and their guests as any HA manager shows them."""
+"""A Proxmox test cluster, and its guests as any HA manager shows them."""
 import json
+import os
 import re
-import shutil
+import shlex
 import subprocess
+import tempfile
 import time
 import uuid
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from labs import HERE, NODES, PLAIN, Containers, until
+from labs import HERE, until
+from proxmox_hosts import NAMES, NODES, Hosts
 from runner import Mismatch, in_parallel
 
 FIRST_NUMBER = 1000
 # The firmware shares a VM's serial port, and prints "SeaBIOS", "Ctrl-B" and "Booting".
-BOOT = re.compile(rb"(?<![A-Za-z0-9-])B(?![A-Za-z0-9])")
+BOOT = re.compile(r"(?<![A-Za-z0-9-])B(?![A-Za-z0-9])")
 
 # 'qm create' would cost seconds of CPU time for each guest.
 CREATE = {
@@ -29,61 +31,66 @@ CREATE = {
         printf '%s\n' "arch: amd64" "hostname: guest$G" "memory: 32" "ostype: unmanaged" \
             "rootfs: shared:$G/subvol-$G-disk-0.subvol,size=0T" >/etc/pve/lxc/$G.conf""",
 }
-INSTALL = """echo secret | install -m 600 /dev/stdin /root/bmc
-    apt-get install -qq --no-install-recommends /mnt/vm/akkaha.deb"""
-BMC_OPTIONS = "--bmc pve1=10.78.0.11,pve2=10.78.0.12,pve3=10.78.0.13 --bmc-user fence --bmc-password-file /root/bmc"
+INSTALL = "apt-get install -qq --no-install-recommends /tmp/akkaha.deb"
+UNPACKED = "/tmp/unpacked/usr/lib/akkaha/akkaha"
+BMC_OPTIONS = os.environ.get("PROXMOX_BMC", "")
 
 
-class ProxmoxCluster(Containers):
-    """The machines in $MACHINES. See docs/twin-test.md."""
+class ProxmoxCluster(Hosts):
+    """Three nodes, or two and the host of their QDevice. See docs/twin-test.md."""
 
     # The node whose /etc/pve is read; empty for any.
     reader = ""
 
+    def __init__(self, package: Path | None) -> None:
+        super().__init__()
+        self.package = package
+        self.members = NODES
+
     def up(self) -> None:
-        for node in NODES:
-            self._find(node)
-        for node in NODES:
+        for host in NODES:
+            self.switch_on(host)
+        until(lambda: self.read("/etc/pve/corosync.conf"), f"the cluster's configuration on {NODES[0]}")
+        names = re.findall(r"^\s*name: (\S+)", self.read("/etc/pve/corosync.conf"), re.MULTILINE)
+        self.members = tuple(host for host in NODES if host in names)
+        if self.members[:2] != NODES[:2]:
+            raise RuntimeError(f"PROXMOX_HOSTS must begin with the names of nodes, which are {', '.join(names)}")
+        for node in self.members:
             self.await_ready(node)
-        boot = subprocess.check_output(["nasm", HERE / "guest.asm", "-o", "/dev/stdout"])
-        self.shared("boot").write_bytes(boot.ljust(1 << 20, b"\0"))
+        with tempfile.NamedTemporaryFile() as boot:
+            subprocess.run(["nasm", HERE / "guest.asm", "-o", boot.name], check=True)
+            os.truncate(boot.name, 1 << 20)
+            self.copy(Path(boot.name), NODES[0], "/mnt/vm/boot")
         # An aborted run leaves its guests.
-        numbers = [int(each.name) for each in self.shared("images").glob("[0-9]*")]
+        numbers = [int(each) for each in self.run(NODES[0], "ls /mnt/vm/images").stdout.split() if each.isdigit()]
         self.numbers = iter(range(max([FIRST_NUMBER - 1, *numbers]) + 1, 2 * FIRST_NUMBER))
 
     def down(self) -> None:
-        """They are the caller's."""
+        for host in NAMES:
+            self.log_out(host)
 
-    def find_fourth(self) -> str:
-        """The name of a fourth machine; empty if there is none."""
-        if not (self.directory / f"{PLAIN}.pid").exists():
-            return ""
-        self._find(PLAIN)
-        return PLAIN
+    def any_node(self) -> str:
+        return self.powered[0]
 
-    def reboot(self, host: str) -> None:
-        machine = Path("/proc", (self.directory / f"{host}.pid").read_text().strip(), "exe")
-        self.run(host, "systemctl reboot")
-        del self.inits[host]
-        # A container stays down after its reboot. A paused VM takes its whole stop timeout before that.
-        until(lambda: not machine.exists(), f"{host} to shut down")
-        self._stop_watchdog(host)
-        self.switch_on(host)
+    def restart(self, node: str, daemon: str) -> None:
+        self.run(node, f"systemctl restart {daemon}", check=True)
 
-    def switch_off(self, host: str) -> None:
-        super().switch_off(host)
-        self._stop_watchdog(host)
+    def api(self, route: str, node: str = "") -> Any:
+        """The answer of AkkaHa's API; None if there is none, or if it is a refusal."""
+        request = f"curl --silent --fail --unix-socket /run/akkaha/api.sock {shlex.quote(f'http://node{route}')}"
+        return json.loads(self.run(node or self.any_node(), request).stdout or "null")
 
     def await_ready(self, node: str) -> None:
-        # pmxcfs refuses to mount over a file.
-        self.platform_check = "mountpoint -q /etc/pve && touch /etc/pve/twin && systemctl is-active pve-guests"
-        if self.has_akkaha():
-            super().await_ready(node)
-        else:
-            until(lambda: self.run(node, self.platform_check).returncode == 0, f"Proxmox on {node}")
+        def is_online() -> bool:
+            status = self.api("/v1/status", node)
+            return status is not None and not status["stale"] and all(
+                each["condition"] == "online" for each in status["nodes"])
 
-    def shared(self, path: str) -> Path:
-        return self.path(self.any_node(), f"/mnt/vm/{path}")
+        if self.has_akkaha():
+            until(is_online, f"{node} to see all nodes online")
+        # pmxcfs refuses to mount over a file.
+        is_writable = "mountpoint -q /etc/pve && touch /etc/pve/twin && systemctl is-active pve-guests"
+        until(lambda: self.run(node, is_writable).returncode == 0, f"Proxmox on {node}")
 
     def read(self, path: str, node: str = "") -> str:
         """pmxcfs hides a file while it is replaced, and can join the ends of two versions. So two reads must agree."""
@@ -93,10 +100,10 @@ class ProxmoxCluster(Containers):
         return text
 
     def read_once(self, path: str, node: str) -> str:
-        try:
-            return self.path(node or self.reader or self.any_node(), path).read_text()
-        except OSError:
-            return ""
+        return self.run(node or self.reader or self.any_node(), f"cat {path}").stdout
+
+    def exists(self, node: str, path: str) -> bool:
+        return self.run(node, f"test -e {path}").returncode == 0
 
     def manager_status(self) -> Any:
         return json.loads(self.read("/etc/pve/ha/manager_status") or "{}")
@@ -104,14 +111,14 @@ class ProxmoxCluster(Containers):
     def tasks(self) -> dict[str, bool]:
         """The UPIDs of the recent tasks, and whether each still runs."""
         tasks = {}
-        for node in [*self.inits]:
+        for node in [*self.powered]:
             for upid, _, *end in map(str.split, self.read("/var/log/pve/tasks/active", node).splitlines()):
                 # Proxmox notes the end of a task that was killed only when it next lists them.
-                tasks[upid] = not end and self.path(node, f"/proc/{int(upid.split(':')[2], 16)}").exists()
+                tasks[upid] = not end and self.exists(node, f"/proc/{int(upid.split(':')[2], 16)}")
         return tasks
 
     def has_akkaha(self) -> bool:
-        return self.path(self.any_node(), "/etc/akkaha/node.conf").exists()
+        return self.exists(self.any_node(), "/etc/akkaha/node.conf")
 
     def is_stock(self) -> bool:
         return not self.read("/etc/pve/priv/lock/ha_manager_lock/akkaha")
@@ -126,29 +133,32 @@ class ProxmoxCluster(Containers):
         if not self.is_stock():
             self.run(NODES[0], "akkaha proxmox switch-back --yes", check=True)
 
-    def _stop_watchdog(self, host: str) -> None:
-        """It runs outside the machine, so it would outlast a power cut and then boot the machine."""
-        def is_stopped() -> bool:
-            with suppress(OSError), (self.directory / f"{host}.watchdog/watchdog").open("r+b", buffering=0) as device:
-                return device.write(b"V") == 1
-            return False
+    def unpack(self) -> None:
+        """Gives the first node the program, without installing it."""
+        self._copy_package(NODES[0])
+        self.run(NODES[0], "dpkg-deb --extract /tmp/akkaha.deb /tmp/unpacked", check=True)
 
-        until(is_stopped, f"the watchdog of {host} to be closed")
+    def _copy_package(self, host: str) -> None:
+        if not self.package:
+            raise RuntimeError(f"{host} needs AkkaHa: give --package")
+        self.copy(self.package, host, "/tmp/akkaha.deb")
 
     def _set_up(self, has_bmcs: bool) -> None:
-        if not self.package:
-            raise RuntimeError("AkkaHa is not set up on the machines: give --package")
-        shutil.copy(self.package, self.shared("akkaha.deb"))
-        in_parallel(lambda node: self.run(node, INSTALL, check=True), NODES)
+        in_parallel(self._copy_package, NODES)
+        in_parallel(lambda host: self.run(host, INSTALL, check=True), NODES)
         # If Proxmox's HA has guests, AkkaHa relies on the same watchdog without being told to.
         has_guests = self.read("/etc/pve/ha/resources.cfg").strip()
-        fencing = BMC_OPTIONS if has_bmcs else "" if has_guests else "--softdog --virtual-host"
-        for node in NODES:
-            options = fencing if node == NODES[0] else f"--join {NODES[0]}"
-            warnings = self.run(node, f"akkaha setup {options} --start", check=True).stderr
+        first = BMC_OPTIONS if has_bmcs and BMC_OPTIONS else "" if has_guests else "--softdog --virtual-host"
+        arbiters = [host for host in NODES if host not in self.members]
+        for host in arbiters:
+            first += f" --arbiter {host}=$(awk '$1 == \"host:\" {{ print $2 }}' /etc/pve/corosync.conf)"
+        # The last node switches over.
+        for host in (NODES[0], *arbiters, *self.members[1:]):
+            options = first if host == NODES[0] else f"--join {NODES[0]}"
+            warnings = self.run(host, f"akkaha setup {options} --start", check=True).stderr
             if "Nothing can prove" in warnings:
-                raise Mismatch(f"setup on {node} warns of a gap that the switch closes: {warnings}")
-        for node in NODES:
+                raise Mismatch(f"setup on {host} warns of a gap that the switch closes: {warnings}")
+        for node in self.members:
             self.await_ready(node)
 
 
@@ -164,17 +174,22 @@ class View:
 
 
 class Guest:
+    # It has disks outside /mnt/vm.
+    has_volumes = False
+
     def __init__(self, lab: ProxmoxCluster, tool: str, node: str = NODES[0]) -> None:
         self.lab, self.tool, self.number = lab, tool, next(lab.numbers)
         self.id = f"{'vm' if tool == 'qm' else 'ct'}:{self.number}"
         lab.run(node, f"""set -e; G={self.number} UUID={uuid.uuid4()}; mkdir -p /mnt/vm/images/$G; cd /mnt/vm/images/$G
             {CREATE[tool]}""", check=True)
 
+    def path(self, node: str) -> str:
+        return f"/etc/pve/nodes/{node}/{'qemu-server' if self.tool == 'qm' else 'lxc'}/{self.number}.conf"
+
     def config(self) -> tuple[str, str]:
         """Its node and its text, without the identity that Proxmox adds when it first writes the file."""
         for node in NODES:
-            directory = "qemu-server" if self.tool == "qm" else "lxc"
-            if text := self.lab.read(f"/etc/pve/nodes/{node}/{directory}/{self.number}.conf"):
+            if text := self.lab.read(self.path(node)):
                 return node, re.sub(r"^meta: .*\n", "", text, flags=re.MULTILINE)
         return "", ""
 
@@ -188,12 +203,12 @@ class Guest:
             published = "starting" if service["state"] == "started" and not service.get("running") else service["state"]
             published += " with an order" if "cmd" in service else ""
             published += f" on {service['node']}" if service["node"] != node else ""
-        runs_on = " and ".join(host for host in [*self.lab.inits] if self.instance_on(host))
+        runs_on = " and ".join(host for host in [*self.lab.powered] if self.instance_on(host))
         return View(node, requested, published, runs_on, self.boots())
 
     def boots(self) -> int:
-        logs = [self.lab.shared(f"{self.number}.boots"), *self.lab.shared(f"images/{self.number}").glob("*/boots")]
-        return sum(len(BOOT.findall(log.read_bytes())) for log in logs if log.exists())
+        logs = f"/mnt/vm/{self.number}.boots /mnt/vm/images/{self.number}/*/boots"
+        return len(BOOT.findall(self.lab.read_once(logs, "")))
 
     def tasks(self) -> dict[str, bool]:
         """Those that do the work. A task such as 'hastart' only writes a request."""
@@ -224,8 +239,10 @@ class Guest:
         """Its directory stays, so that its number is not used again."""
         self.lab.run(self.lab.any_node(), f"ha-manager remove {self.id}")
         until(lambda: not self.view().published and not any(self.tasks().values()), f"the removal of {self.id}")
-        for node in [*self.lab.inits]:
+        for node in [*self.lab.powered]:
             self.lab.run(node, f"{self._kill()}; umount -R /var/lib/lxc/{self.number}/rootfs")
+        if self.has_volumes:
+            self.lab.run(self.config()[0], f"qm destroy {self.number} --purge")
         self.lab.run(self.lab.any_node(), f"""G={self.number}
             rm -rf /etc/pve/nodes/*/*/$G.conf /mnt/vm/{{,second/}}images/$G/* /mnt/vm/{{$G.boots,backups-$G}}""")
 

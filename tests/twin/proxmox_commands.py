@@ -4,8 +4,8 @@ import time
 from collections.abc import Callable
 from functools import partial
 
-from labs import NODES
 from proxmox_cluster import Guest, ProxmoxCluster, View, add_all
+from proxmox_hosts import NODES
 from runner import TIMEOUT_SECONDS, Mismatch
 
 PVE1, PVE2, PVE3 = NODES

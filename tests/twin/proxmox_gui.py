@@ -5,9 +5,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-from labs import NODES
 from proxmox_cluster import Guest, ProxmoxCluster
 from proxmox_commands import expect, expect_view, running, stopped
+from proxmox_hosts import NODES
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / "Benchmarks"))
 from browser import Browser  # noqa: E402

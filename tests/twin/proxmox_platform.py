@@ -6,7 +6,6 @@ import difflib
 import json
 import os
 import re
-import socket
 import subprocess
 import threading
 from collections import Counter
@@ -14,8 +13,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from labs import NODES, until
+from labs import until
 from proxmox_cluster import Guest, ProxmoxCluster, add_all, await_round
+from proxmox_hosts import NODES
 from proxmox_operations import FUNCTIONS, OPERATIONS_BY_TOOL
 from runner import BrokenTwin, Mismatch, Runner, Trial, check
 
@@ -189,7 +189,7 @@ class ProxmoxPair:
             if view.published == "error":
                 raise BrokenTwin("it cannot start")
             # The stock HA leaves a disabled guest on its dead node.
-            if view.node not in self.lab.inits:
+            if view.node not in self.lab.powered:
                 return view.requested == "disabled"
             is_new = self.guest.instance_on(view.node) not in ("", self.instance) and not is_live_move
             must_boot = is_new or step in RESTARTS
@@ -207,11 +207,11 @@ class ProxmoxPair:
     def _observe(self) -> dict[str, Any]:
         view, number = self.guest.view(), self.guest.number
         # Each manager chooses its own target for a failover.
-        has_left = VICTIM not in self.lab.inits and view.node != VICTIM and self.twin["node"] in (VICTIM, SURVIVOR)
+        has_left = VICTIM not in self.lab.powered and view.node != VICTIM and self.twin["node"] in (VICTIM, SURVIVOR)
         return {
             "node": SURVIVOR if has_left else view.node, "requested": view.requested, "published": view.published,
             "state": self._state(view.runs_on), "boots": view.boots,
-            "backups": len([*self.lab.shared(f"backups-{number}").glob("*.tar")]),
+            "backups": len(self.lab.run(self.lab.any_node(), f"ls /mnt/vm/backups-{number}/*.tar").stdout.split()),
             "config": re.sub(rf"(?<!\d){number}(?!\d)", "ID", INCIDENTAL.sub("", self.guest.config()[1])),
         }
 
@@ -220,19 +220,15 @@ class ProxmoxPair:
         return [line for key, value in observation.items() for line in f"{key}: {value}".splitlines() if line]
 
     def _state(self, node: str) -> str:
-        if node not in self.lab.inits:
+        if node not in self.lab.powered:
             return f"running on {node}" if node else "off"
         if self.guest.tool == "pct":
             return "running"
-        try:
-            with socket.socket(socket.AF_UNIX) as monitor:
-                monitor.settimeout(30)
-                monitor.connect(str(self.lab.path(node, f"/run/qemu-server/{self.guest.number}.qmp")))
-                monitor.sendall(b'{"execute": "qmp_capabilities"}{"execute": "query-status"}')
-                answers = (json.loads(line).get("return", {}) for line in monitor.makefile())
-                return next((str(answer["status"]) for answer in answers if "status" in answer), "off")
-        except OSError:
-            return "off"
+        questions = '{"execute": "qmp_capabilities"}{"execute": "query-status"}'
+        monitor = f"/run/qemu-server/{self.guest.number}.qmp"
+        answers = self.lab.run(node, f"echo '{questions}' | socat -t 30 - UNIX-CONNECT:{monitor}").stdout
+        status = re.search(r'"return": {.*"status": "([\w-]+)"', answers)
+        return status[1] if status else "off"
 
     def _exit_codes(self, script: str) -> tuple[list[int], str]:
         lines = [line.strip() for line in script.splitlines() if line.strip()]

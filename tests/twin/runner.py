@@ -105,6 +105,11 @@ def in_parallel(work: Callable[[T], object], items: Iterable[T]) -> None:
         pool.map(work, items, chunksize=1)
 
 
+def seeds(text: str) -> range:
+    first, _, last = text.partition("..")
+    return range(int(first), int(last or first) + 1)
+
+
 def table_keys(page: Path, heading: str) -> set[str]:
     """The first column of the table under a heading of the manual."""
     section = re.split(r"^#+ ", page.read_text().split(f"# {heading}\n")[1], flags=re.MULTILINE)[0]
