@@ -193,6 +193,7 @@ internal static class Samples
             CheckAge = TimeSpan.Zero,
             CannotVote = true,
             Lacks = StandbyStatus.None.Lacks.Add(_vm, "the USB device 1cf1:0030"),
+            Unjudged = StandbyStatus.None.Unjudged.Add(_vm, "lxc.include"),
             Memory = new(900, ImmutableSortedDictionary<ResourceId, int>.Empty.Add(_vm, 140))
             {
                 AllowsOvercommit = true,

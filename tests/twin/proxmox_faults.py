@@ -46,7 +46,7 @@ class Fault:
                 return Fault(kind, hits_manager, chance.randint(30, 120))
             case Kind.SERVICE_STOP:
                 return Fault(kind, hits_manager, chance.randint(10, 50), SERVICES[turn % len(SERVICES)])
-            case Kind.NODE_GAP | Kind.SWITCH_GAP:
+            case _:
                 return Fault(kind, hits_manager, chance.randint(10, 50))
 
     def __str__(self) -> str:

@@ -31,7 +31,8 @@ class Site:
         self.guests: dict[str, Guest] = {}
         on_storages = {f"VM on {storage}": partial(self._on_storage, storage) for storage in STORAGES}
         self.neighbors: dict[str, Callable[[str], Guest]] = {"large VM": self._large, **on_storages}
-        self.victims = {"VM with USB": self._with_usb, "container with bind mount": self._container, **self.neighbors}
+        self.victims: dict[str, Callable[[str], Guest]] = {
+            "VM with USB": self._with_usb, "container with bind mount": self._container, **self.neighbors}
 
     def title(self) -> str:
         nodes = "three nodes" if len(self.lab.members) == 3 else "two nodes and a QDevice"

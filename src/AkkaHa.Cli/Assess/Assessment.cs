@@ -101,14 +101,17 @@ internal sealed partial class Assessment
         var advice = ZoneVotes.Advice(_cluster.Zones, voters, voters.Except(_cluster.Hosts.Select(host => host.Name)))
             .Select(zone => zone.Text).Except(_rules.Remarks.Select(remark => remark.Text));
         var bare = _cluster.Hosts.Where(host => host.Survey is { Watchdog: null }).Select(host => host.Name).ToList();
+        var hasDevice = _rules.HasArbiter && _cluster.Hosts.Count == 2;
+        var assumed = hasDevice ? "a watchdog on each host and an arbiter" : "a watchdog on each host";
         return
         [
-            $"With a watchdog on each host, {covered} of {ReportSummary.Count(guests.Count, "guest")} would be "
+            $"With {assumed}, {covered} of {ReportSummary.Count(guests.Count, "guest")} would be "
                 + "protected. AkkaHa repeats these checks all the time, and skips the hosts that fail them.",
             .. bare.Count > 0
                 ? [$"No watchdog is loaded on {string.Join(", ", bare)}. Setup looks for one, or uses a BMC."]
                 : (string[])[],
             .. voters.Count == 2 ? ["Two hosts need a third vote: an arbiter on any small machine."] : (string[])[],
+            .. hasDevice ? ["The QDevice gives AkkaHa no vote. The arbiter can run on its machine."] : (string[])[],
             .. advice,
             $"Its failover time on these hosts is not known until a drill measures it. Next: {_rules.WayIn}",
         ];

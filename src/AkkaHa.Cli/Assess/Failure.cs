@@ -74,6 +74,9 @@ internal sealed class Failure
         Hindrance Found(Reason reason, string text, bool startFails) =>
             Hindrance.On(host, reason, text.TrimEnd('.'), startFails);
 
+        // A manager that checks nothing ignores the tie, and then fails on what the host lacks.
+        if (guest.Found.MayStartAnyway && Lacked(guest, host) is { } lacked)
+            return Found(Reasons.CannotStart, lacked, startFails: true);
         if ((guest.Found.Tie ?? guest.Found.Disks.BoundBecause) is { } tie)
             return new(new(Reasons.CannotStart, null, tie), StartFails: !guest.Found.MayStartAnyway);
         if (!_model.Seen.Reports.TryGetValue(host, out var report))
@@ -98,6 +101,8 @@ internal sealed class Failure
             { Obstacle: Obstacle.Claim } taken => Found(Reasons.NoRoom, taken.Refusal!, startFails: true),
             { Obstacle: Obstacle.Data } other =>
                 Found(Reasons.CannotStart, $"{other.Refusal} (give both hosts the same one)", startFails: false),
+            _ when report.Standby.Unjudged.TryGetValue(guest.Id, out var names) =>
+                Found(Reasons.UnknownSetting, $"only a start would show whether its {names} works", false),
             _ => _model.Cluster.Host(host)!.Checks!.Untried.GetValueOrDefault($"{guest.Id}") is { } suspicion
                 ? Found(Reasons.TrialOverdue, $"only a start would show whether this matters: {suspicion}", false)
                 : null,
@@ -121,4 +126,7 @@ internal sealed class Failure
     /// <summary>The daemon's verdicts, with these rules and groups.</summary>
     public IEnumerable<GuestVerdict> VerdictsIn(ClusterState state) =>
         new Verdicts(state, _model.Seen, ClusterModel.Settings).If(Names).Moves.Select(move => move.Verdict);
+
+    private string? Lacked(AssessedGuest guest, NodeName host) =>
+        _model.Cluster.Host(host)?.Checks?.Report.CannotRun.GetValueOrDefault(guest.Id);
 }

@@ -97,6 +97,7 @@ internal sealed class DriverServices : IAsyncDisposable
     {
         Doubts = _readiness.Doubts,
         Lacks = _reports.SelectMany(driver => driver.Lacks).ToImmutableSortedDictionary(),
+        Unjudged = _reports.SelectMany(driver => driver.Unjudged).ToImmutableSortedDictionary(),
         CheckAge = _readiness.CheckAge,
     };
 

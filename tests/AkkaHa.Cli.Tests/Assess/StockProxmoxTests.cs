@@ -45,6 +45,35 @@ public sealed class StockProxmoxTests
     }
 
     [Fact]
+    public void A_bind_mount_that_the_target_lacks_fails_the_start()
+    {
+        var site = Cluster().Guest("h1", 101, guest => guest with { Tie = "It is local.", MayStartAnyway = true })
+            .Refuses("h2,h3", 101, "its mp0 needs /srv");
+
+        Assert.Equal(Fate.StaysDown, site.FateOf(1).Fate);
+        Assert.Equal("On h2 and h3, its mp0 needs /srv", site.FateOf(1).Problem);
+    }
+
+    [Fact]
+    public void A_rule_that_Proxmox_drops_keeps_no_guest_down()
+    {
+        var site = Cluster().Guest("h2", 101).Guest("h3", 102).Guest("h1", 103).Text(
+            "ha/rules.cfg",
+            "resource-affinity: spread\n\taffinity negative\n\tresources vm:100,vm:101,vm:102,vm:103\n");
+
+        Assert.Equal(Fate.Returns, site.FateOf().Fate);
+        Assert.Contains(site.Assess().Remarks, remark => remark.Name == "ignored-rule");
+    }
+
+    [Fact]
+    public void Two_nodes_with_a_QDevice_are_told_of_the_arbiter()
+    {
+        var site = Cluster(2).Text("corosync.conf", Site.CorosyncConf(2, Device));
+
+        Assert.StartsWith("With a watchdog on each host and an arbiter", site.Assess().WithAkkaHa[0]);
+    }
+
+    [Fact]
     public void A_guest_outside_HA_is_a_warning()
     {
         var site = Cluster().Text("ha/resources.cfg", "");

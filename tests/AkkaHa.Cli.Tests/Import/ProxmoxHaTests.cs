@@ -24,7 +24,7 @@ public sealed class ProxmoxHaTests
 
     private static readonly ProxmoxHa _nine = Ha(rules: """
         node-affinity: prefer-one
-        	resources vm:100,vm:102
+        	resources vm:102,vm:104
         	nodes pve1:1,pve2
 
         resource-affinity: apart
@@ -56,9 +56,9 @@ public sealed class ProxmoxHaTests
     [Fact]
     public void Enabled_Proxmox_9_rules_become_groups_and_affinity_rules()
     {
-        var settings = _nine.Of(ResourceId.Vm(100));
+        var settings = _nine.Of(ResourceId.Vm(102));
         Assert.Equal(("prefer-one", "pve1=0 pve2=1 failback"), (settings.Group!.Name.Value, settings.Group.Describe()));
-        Assert.Equal("strict apart vm:100 vm:101", Assert.Single(settings.Rules).Describe());
+        Assert.Equal("strict apart vm:100 vm:101", Assert.Single(_nine.Of(ResourceId.Vm(100)).Rules).Describe());
     }
 
     [Fact]

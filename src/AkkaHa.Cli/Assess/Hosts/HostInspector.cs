@@ -105,6 +105,7 @@ internal sealed class HostInspector(ProxmoxHost proxmox, IToolRunner tools, Time
             {
                 Doubts = findings.RemoveRange(certain.Keys),
                 Lacks = reader.Lacks,
+                Unjudged = reader.Unjudged,
                 Memory = new MemoryMeter().Measure(running) is { } use ? use with { AllowsOvercommit = true } : null,
                 Supplies = reader.Supplies(all.FindAll(guest => guest.Driver!.Source == node))
                     .ToImmutableSortedDictionary(StringComparer.Ordinal),

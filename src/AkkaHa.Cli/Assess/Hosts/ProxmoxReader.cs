@@ -19,6 +19,8 @@ internal sealed class ProxmoxReader(NodeName node, ProxmoxCluster cluster) : IGu
 
     public ImmutableSortedDictionary<ResourceId, string> Lacks => _readiness.Lacks;
 
+    public ImmutableSortedDictionary<ResourceId, string> Unjudged => _readiness.Unjudged;
+
     public int? ProcessOf(ResourceDefinition guest) => new ProxmoxProcesses(cluster.Host).Find(guest.Id)?.Id;
 
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
@@ -43,8 +45,14 @@ internal sealed class ProxmoxReader(NodeName node, ProxmoxCluster cluster) : IGu
         return ([.. guests], [.. view.Storages.Values.Where(storage => storage.IsProbed).Select(StorageOf)]);
     }
 
-    public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(List<ResourceDefinition> guests) =>
-        _readiness.CheckAsync(guests.Select(guest => guest.Id), default);
+    // The first pass begins the trials, and only the second has all their results.
+    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(List<ResourceDefinition> guests)
+    {
+        var ids = guests.ConvertAll(guest => guest.Id);
+        await _readiness.CheckAsync(ids, default).ConfigureAwait(false);
+        await _readiness.Idle.ConfigureAwait(false);
+        return await _readiness.CheckAsync(ids, default).ConfigureAwait(false);
+    }
 
     public bool IsInDoubt(ResourceId id) => _readiness.IsInDoubt(id);
 

@@ -21,7 +21,8 @@ internal sealed class StockProxmoxRules(AssessedCluster cluster, Dictionary<stri
     private readonly Corosync _corosync = new(texts["corosync.conf"]);
     private readonly StockStatus _status = StockStatus.Parse(texts["ha/manager_status"]);
     private readonly HaConfig _config = HaParser.Parse(
-        new(texts["ha/resources.cfg"], texts["ha/groups.cfg"], texts["ha/rules.cfg"]), new(HasRules: true));
+        new(texts["ha/resources.cfg"], texts["ha/groups.cfg"], texts["ha/rules.cfg"]), new(HasRules: true),
+        [.. cluster.Hosts.Select(host => host.Name.Value)]);
 
     public bool HasArbiter => _corosync.HasDevice;
 
@@ -48,6 +49,8 @@ internal sealed class StockProxmoxRules(AssessedCluster cluster, Dictionary<stri
 
             foreach (var name in _config.Unread)
                 yield return new(RemarkKind.Unknown, "unread-rule", $"What the HA rule {name} means.");
+            foreach (var text in _config.Infeasible)
+                yield return new(RemarkKind.Warning, "ignored-rule", text);
             if (cluster.Hosts.Exists(host => WatchdogDriver.Softdog.Identity == host.Survey?.Watchdog))
                 yield return new(RemarkKind.Unknown, "softdog", "Whether softdog resets a host whose kernel hangs.");
         }

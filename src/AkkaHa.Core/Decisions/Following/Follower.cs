@@ -34,7 +34,8 @@ internal static class Follower
         Func<ResourceDefinition, ResourceDefinition> onStorages)
     {
         var proposals = new Proposals(state, seen, settings);
-        List<Problem> problems = [.. config.Unknown.Select(text => NotFollowed(Problem.WholeCluster, text))];
+        List<Problem> problems =
+            [.. config.Unknown.Concat(config.Infeasible).Select(text => NotFollowed(Problem.WholeCluster, text))];
         var followed = state.Followed ?? new();
         var rules = new RuleFollower(proposals, config, followed, problems);
         var guests = new GuestFollower(proposals, config, rules, problems, onStorages);

@@ -91,6 +91,9 @@ internal sealed record HaConfig
     /// <summary>A sentence for each entry that was not understood.</summary>
     public ImmutableList<string> Unknown { get; init; } = [];
 
+    /// <summary>A sentence for each rule that is left out because it cannot hold.</summary>
+    public ImmutableList<string> Infeasible { get; init; } = [];
+
     /// <summary>
     /// Whether changes are written as rules. Otherwise they are groups, which can exist without guests.
     /// </summary>

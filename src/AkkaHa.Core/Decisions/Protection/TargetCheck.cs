@@ -81,7 +81,11 @@ internal sealed class TargetCheck(ClusterState state, Observations seen, Placeme
             return There(Reasons.RehearsalFailed, "where its rehearsal failed");
         if (report.DeadUplinks.TryGetValue(guest.Id, out var link))
             return There(Reasons.NoUplink, $"where {link} has no uplink");
-        return report.IsHypervisorDown ? There(Reasons.NoStandby, "whose hypervisor does not work") : null;
+        if (report.IsHypervisorDown)
+            return There(Reasons.NoStandby, "whose hypervisor does not work");
+        return report.Standby.Unjudged.TryGetValue(guest.Id, out var names)
+            ? There(Reasons.UnknownSetting, $"but AkkaHa cannot judge its {names} (remove that, or upgrade AkkaHa)")
+            : null;
     }
 
     // The node that comes closest to taking the guest decides which question fails.

@@ -39,6 +39,10 @@ internal sealed record StandbyStatus
     public ImmutableSortedDictionary<ResourceId, string> Lacks { get; init; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <summary>The guests with settings that the checks do not understand, each with their names.</summary>
+    public ImmutableSortedDictionary<ResourceId, string> Unjudged { get; init; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
     /// <summary>Null if the node does not measure it.</summary>
     public MemoryUse? Memory { get; init; }
 
@@ -56,6 +60,7 @@ internal sealed record StandbyStatus
     public bool Equals(StandbyStatus? other) => other is not null
         && (CheckAge, CannotVote, Memory) == (other.CheckAge, other.CannotVote, other.Memory)
         && Proofs.SequenceEqual(other.Proofs) && Lacks.SequenceEqual(other.Lacks)
+        && Unjudged.SequenceEqual(other.Unjudged)
         && Doubts.SequenceEqual(other.Doubts) && Supplies.SequenceEqual(other.Supplies);
 
     /// <inheritdoc />

@@ -138,6 +138,9 @@ internal static class Reasons
         new("power-unread", Start, Unknown, "a host that lacks its start guard is off, but may have power again"),
         ProblemKinds.NodeDown);
 
+    public static Reason UnknownSetting { get; } =
+        Add(new("unknown-setting", Start, Unknown, "it has a setting that AkkaHa cannot judge"));
+
     public static Reason StartUnasked { get; } = Add(new("no-candidate", Start, Unknown, "there is no host to ask"));
 
     public static Reason CannotStart { get; } =

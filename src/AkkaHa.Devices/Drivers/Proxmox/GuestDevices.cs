@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Proxmox.Keys;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -17,19 +17,24 @@ internal sealed partial class GuestDevices
     private readonly List<NeededPath> _paths = [];
     private readonly List<(string Key, string Model)> _usbModels = [];
     private readonly List<Claim?> _claims = [];
+    private readonly List<LxcMount> _optional;
+    private readonly List<string> _snippets = [];
+    private readonly bool _isVm;
     private readonly bool _needsKvm;
 
     public GuestDevices(ProxmoxConfig config)
     {
-        _needsKvm = config.Id.Kind == ResourceKind.Vm && ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("kvm", "1"));
+        _isVm = config.Id.Kind == ResourceKind.Vm;
+        _needsKvm = _isVm && ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("kvm", "1"));
+        var (arguments, lxc) = (new RawArguments(config), new RawLxc(config));
+        _claims.AddRange(QemuClaims.Of(arguments.Words).All);
         foreach (var (key, text) in config.Keys)
-        {
-            var kind = key.TrimEnd("0123456789".ToCharArray());
-            if (kind == "args")
-                _claims.AddRange(QemuClaims.Of(ShellWords.Split(text)).All);
-            else if (kind is "hostpci" or "usb" or "virtiofs" or "serial" or "parallel" or "dev" or "mp" or "rng")
-                Add(key, kind, ProxmoxValue.Parse(text));
-        }
+            Add(key, GuestKeys.NameOf(key), text);
+        _paths.AddRange([.. arguments.Paths, .. lxc.Paths]);
+        _optional = [.. lxc.Mounts.Where(mount => mount is { IsOptional: true, IsData: false })];
+        // Proxmox reads the snippets only to fill a cloud-init drive.
+        if (!config.Keys.Values.Any(value => CloudInitDrive().IsMatch(value)))
+            _snippets.Clear();
     }
 
     public ClaimSet Claims => ClaimSet.Of(_claims);
@@ -45,9 +50,12 @@ internal sealed partial class GuestDevices
 
     /// <summary>The devices that this node lacks, and without which Proxmox starts the guest all the same.</summary>
     public IEnumerable<string> MissingOptional(ProxmoxHost host) =>
-        from usb in _usbModels
-        where !new BusDevices(host.Root).HasUsb(usb.Model)
-        select $"the USB device {usb.Model} ({usb.Key})";
+    [
+        .. from usb in _usbModels
+           where !new BusDevices(host.Root).HasUsb(usb.Model)
+           select $"the USB device {usb.Model} ({usb.Key})",
+        .. _optional.Select(mount => mount.Source).Where(source => !Path.Exists(host.Root + source)),
+    ];
 
     /// <summary>The mapping that has no entry for this node; Proxmox refuses the start then.</summary>
     public string? MissingMapping(ProxmoxView view) => (
@@ -63,6 +71,11 @@ internal sealed partial class GuestDevices
            where use.Mapping.Kind == MappingKind.Directory
            from entry in view.Mappings[use.Mapping]
            select new NeededPath($"its {use.Key}", entry.Option("path"), Remedy: $"see the {use.Mapping}"),
+        .. from snippet in _snippets
+           let parts = snippet.Split([':', '/'], 3)
+           where parts.Length == 3 && view.Storages.ContainsKey(parts[0])
+           let directory = view.Storages[parts[0]].DirectoryOf("snippets", "snippets")
+           select new NeededPath("its cicustom", $"{directory}/{parts[2]}", Remedy: "put it on a shared storage"),
     ];
 
     /// <summary>The hardware that this node lacks. Proxmox wants every entry of a mapping to be valid.</summary>
@@ -89,8 +102,13 @@ internal sealed partial class GuestDevices
             _ => true,
         };
 
-    private void Add(string key, string kind, ProxmoxValue value)
+    private void Add(string key, string kind, string text)
     {
+        var value = ProxmoxValue.Parse(text);
+        void Need(string? path, string remedy) => _paths.Add(new($"its {key}", path, Remedy: remedy));
+
+        if (kind == "hostpci" && value.Option("romfile") is { } rom)
+            Need($"/usr/share/kvm/{rom}", NeededPath.Copy);
         switch (kind)
         {
             case "hostpci" or "usb" when value.Option("mapping") is { } name:
@@ -106,15 +124,33 @@ internal sealed partial class GuestDevices
                 _mapped.Add((key, new(MappingKind.Directory, value.Option("dirid") ?? value.Main)));
                 break;
             case "serial" or "parallel":
-                _paths.Add(new($"its {key}", value.Main, Remedy: AddDevice));
+                Need(value.Main, AddDevice);
                 _claims.Add(Claim.Line(value.Main));
                 break;
             case "dev" or "rng":
-                var path = value.Option("path") ?? value.Option("source") ?? value.Main;
-                _paths.Add(new($"its {key}", path, Remedy: AddDevice));
+                Need(value.Option("path") ?? value.Option("source") ?? value.Main, AddDevice);
                 break;
-            case "mp" when value.Has("shared"):
-                _paths.Add(new($"its {key}", value.Volume));
+            case "mp":
+                Need(value.Volume, NeededPath.Copy);
+                break;
+            case "cicustom":
+                _snippets.AddRange(value.Options.Values);
+                break;
+            case "numa":
+                foreach (var node in IdSet.Parse(value.Option("hostnodes")?.Replace(';', ',') ?? ""))
+                    Need($"/sys/devices/system/node/node{node}", "change its hostnodes");
+                break;
+            case "hugepages" when text == "1024":
+                Need("/sys/kernel/mm/hugepages/hugepages-1048576kB", "choose smaller pages");
+                break;
+            case "amd-sev":
+                Need("/dev/sev", "enable SEV in the firmware");
+                break;
+            case "arch" when text == "aarch64" && _isVm:
+                Need("/usr/share/pve-edk2-firmware/AAVMF_CODE.fd", "install pve-edk2-firmware-aarch64");
+                break;
+            case "vga" when (value.Option("type") ?? value.Main) == "virtio-gl":
+                Need("/dev/dri", "choose another display");
                 break;
             default:
                 break;
@@ -123,4 +159,7 @@ internal sealed partial class GuestDevices
 
     [GeneratedRegex("^(?:0x)?([0-9a-f]{4}):(?:0x)?([0-9a-f]{4})$", RegexOptions.IgnoreCase)]
     private static partial Regex VendorAndProduct();
+
+    [GeneratedRegex(@"[:/]vm-\d+-cloudinit")]
+    private static partial Regex CloudInitDrive();
 }

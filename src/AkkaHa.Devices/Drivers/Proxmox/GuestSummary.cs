@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Proxmox.Keys;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Storage;
 
@@ -52,6 +53,9 @@ internal sealed class GuestSummary
                     break;
             }
         }
+
+        AddRaw(new RawLxc(config));
+        AddRaw(new RawArguments(config));
     }
 
     public List<string> Datasets { get; } = [];
@@ -83,10 +87,13 @@ internal sealed class GuestSummary
         return Number(memory.Option("current") ?? memory.Main) ?? DefaultMemoryMib;
     }
 
-    public static int Cpus(ProxmoxConfig config)
+    public static int Cpus(ProxmoxConfig config) => Number(config.Keys.GetValueOrDefault("vcpus")) ?? MostCpus(config);
+
+    /// <summary>Its CPUs, including those that are not plugged in.</summary>
+    public static int MostCpus(ProxmoxConfig config)
     {
         int? Count(string key) => Number(config.Keys.GetValueOrDefault(key));
-        return Count("vcpus") ?? ((Count("sockets") ?? 1) * (Count("cores") ?? 1));
+        return (Count("sockets") ?? Count("smp") ?? 1) * (Count("cores") ?? 1);
     }
 
     public ResourceDefinition Describe(NodeName node, bool acceptsDataLoss)
@@ -115,6 +122,28 @@ internal sealed class GuestSummary
         };
     }
 
+    private void AddRaw(RawLxc lxc)
+    {
+        Needs.AddRange(lxc.Links.Select(link => ($"the interface {link}", $"/sys/class/net/{link}")));
+        BindMounts.AddRange(lxc.Mounts.Where(mount => mount.IsData).Select(mount => mount.Source));
+        _hostTies.AddRange(
+            from mount in lxc.Mounts
+            where mount.IsDisk
+            select $"Its {RawLxc.MountEntry} names the disk {mount.Source}, which is on no storage. "
+                + "If all nodes have it, make it a mount point with shared=1.");
+    }
+
+    private void AddRaw(RawArguments arguments)
+    {
+        _hostTies.AddRange(
+            from path in arguments.Written
+            where !_view.Storages.Values.Any(storage => storage.Shares(path))
+            select $"Its args let it write {path}, which is on no shared storage. "
+                + "Move it there, or make it read-only.");
+        if (arguments.HasHostDevice)
+            _hostTies.Add("Its args name a device of one host. Use a resource mapping, or detach it.");
+    }
+
     private void AddVolume(string key, ProxmoxValue value)
     {
         var (volume, isCd) = (value.Volume, value.IsCd);
@@ -126,6 +155,8 @@ internal sealed class GuestSummary
             Volumes.Add(new(key, storage, image));
         if (storage is null)
         {
+            if (isCd && volume is ['/', ..])
+                Needs.Add(($"the CD image {volume}", volume));
             if (isCd || volume == "none" || value.Has("shared"))
                 return;
             if (key.StartsWith("mp", StringComparison.Ordinal) && volume is ['/', ..] && !DiskPath.IsDevice(volume))
@@ -138,8 +169,8 @@ internal sealed class GuestSummary
         Storages.Add(storage);
         if (isCd)
         {
-            if (!storage.IsShared && image.Split('/', 2) is ["iso", var file])
-                Needs.Add(($"the CD image {volume}", $"{storage.DirectoryOf("iso", "template/iso")}/{file}"));
+            if (!storage.IsShared && value.IsIso)
+                Needs.Add(($"the CD image {volume}", storage.PathOf(image)));
         }
         else if (storage.IsProbed)
         {

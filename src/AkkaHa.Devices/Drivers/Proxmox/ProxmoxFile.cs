@@ -50,7 +50,7 @@ internal static partial class ProxmoxFile
 
     /// <summary>
     /// The guest's settings at its next start: the first part of the file with the pending changes applied. Any other
-    /// <c>[section]</c> is a snapshot.
+    /// <c>[section]</c> is a snapshot. An <c>lxc.*</c> key can be repeated, and has one line for each value.
     /// </summary>
     public static ImmutableSortedDictionary<string, string> Guest(IEnumerable<string> lines)
     {
@@ -63,6 +63,11 @@ internal static partial class ProxmoxFile
             {
                 isPending = line.Trim().Equals(Pending, StringComparison.OrdinalIgnoreCase);
                 isSkipped = !isPending;
+            }
+            else if (!isSkipped && LxcKey().Match(line) is { Success: true } raw)
+            {
+                var (key, value) = (raw.Groups[1].Value, raw.Groups[2].Value.Trim());
+                keys[key] = keys.TryGetValue(key, out var earlier) ? $"{earlier}\n{value}" : value;
             }
             else if (!isSkipped && Key().Match(line) is { Success: true } match)
             {
@@ -120,4 +125,7 @@ internal static partial class ProxmoxFile
 
     [GeneratedRegex(@"\A([a-z][a-z0-9_\-]*?\d*):\s*(\S.*)\z", RegexOptions.CultureInvariant)]
     private static partial Regex Key();
+
+    [GeneratedRegex(@"\A(lxc\.[a-z0-9_.\-]+)(?::|\s*=)\s*(\S.*)\z", RegexOptions.CultureInvariant)]
+    private static partial Regex LxcKey();
 }

@@ -116,6 +116,8 @@ internal sealed class ProxmoxHypervisor
 
     public ImmutableSortedDictionary<ResourceId, string> Lacks => _readiness.Lacks;
 
+    public ImmutableSortedDictionary<ResourceId, string> Unjudged => _readiness.Unjudged;
+
     public Task<IReadOnlyDictionary<ResourceId, string>> CheckLiveMovesAsync(IReadOnlyList<VmDefinition> guests) =>
         _readiness.CheckLiveMovesAsync(guests.Select(guest => guest.Id));
 

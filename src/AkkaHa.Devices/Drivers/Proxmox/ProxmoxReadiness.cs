@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Proxmox.Keys;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
@@ -18,9 +19,18 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
 
     private readonly DeviceThread _snippets = new("snippets");
     private readonly PathCheck _paths = new(path => cluster.Host.Root + path, cluster.Time);
+    private readonly MachineFit _machine = new(cluster);
 
     private readonly ConcurrentDictionary<ResourceId, DiskReplica> _replicas = [];
     private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = new();
+
+    private sealed record Finding(string Text, bool IsCertain);
+
+    /// <inheritdoc cref="MachineFit.Idle" />
+    public Task Idle => _machine.Idle;
+
+    /// <inheritdoc cref="StandbyStatus.Unjudged" />
+    public ImmutableSortedDictionary<ResourceId, string> Unjudged { get; private set; } = StandbyStatus.None.Unjudged;
 
     /// <inheritdoc cref="StandbyStatus.Lacks" />
     public ImmutableSortedDictionary<ResourceId, string> Lacks { get; private set; } = StandbyStatus.None.Lacks;
@@ -38,17 +48,15 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
         Dictionary<ResourceId, string> problems = [];
         foreach (var id in guests)
         {
-            var problem = view is null
-                ? ProxmoxReadiness.NoAnswer
-                : await ProblemAsync(id, view, cancellationToken).ConfigureAwait(false);
-            var doubt = problem is null ? await DoubtAsync(id, view!).ConfigureAwait(false) : null;
-            _isInDoubt[id] = doubt is not null;
-            var lacks = view?.Guests.GetValueOrDefault(id) is { } config
-                ? string.Join(" and ", new GuestDevices(config).MissingOptional(cluster.Host))
-                : "";
-            Lacks = lacks.Length > 0 ? Lacks.SetItem(id, lacks) : Lacks.Remove(id);
-            if ((problem ?? doubt) is { } finding)
-                problems[id] = finding;
+            var finding = view is null
+                ? new(NoAnswer, IsCertain: true)
+                : await FindingAsync(id, view, cancellationToken).ConfigureAwait(false);
+            _isInDoubt[id] = finding is { IsCertain: false };
+            if (finding is not null)
+                problems[id] = finding.Text;
+            var config = view?.Guests.GetValueOrDefault(id);
+            Lacks = With(Lacks, id, config is null ? [] : new GuestDevices(config).MissingOptional(cluster.Host));
+            Unjudged = With(Unjudged, id, config is null ? [] : GuestKeys.Unjudged(config));
         }
 
         return problems;
@@ -98,14 +106,6 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
             ?? await HookscriptProblemAsync(config, view).ConfigureAwait(false);
     }
 
-    /// <summary>The devices and directories that seem to be missing. A hookscript may provide them.</summary>
-    public async Task<string?> DoubtAsync(ResourceId id, ProxmoxView view)
-    {
-        var devices = new GuestDevices(view.Guests[id]);
-        var missing = await _paths.MissingAsync(devices.Paths(view)).ConfigureAwait(false);
-        return missing.FirstOrDefault() ?? devices.MissingHardware(cluster.Host, view).FirstOrDefault();
-    }
-
     /// <summary>How many devices of each mapping in use are left by the unmanaged VMs that run here.</summary>
     public Dictionary<string, long> Supplies(Func<ResourceId, bool> isManaged)
     {
@@ -119,6 +119,34 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
             select claim).ToLookup(claim => claim.Name, claim => claim.Amount);
         return view.Mappings.Where(entries => entries.Key.Kind != MappingKind.Directory).ToDictionary(
             entries => entries.Key.Devices, entries => entries.Count() - taken[entries.Key.Devices].Sum());
+    }
+
+    private static ImmutableSortedDictionary<ResourceId, string> With(
+        ImmutableSortedDictionary<ResourceId, string> all, ResourceId id, IEnumerable<string> parts) =>
+        string.Join(" and ", parts) is [_, ..] text ? all.SetItem(id, text) : all.Remove(id);
+
+    private async Task<Finding?> FindingAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
+    {
+        if (await ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
+            return new(problem, IsCertain: true);
+        var config = view.Guests[id];
+        if (await _machine.ProblemAsync(config, view).ConfigureAwait(false) is { } unfit)
+            return new(unfit, IsCertain: true);
+
+        // A hookscript may provide what is missing, and Proxmox mounts its storages at a start.
+        var hasHook = ProxmoxHook.Unwrap(config.Hookscript) is not null || new RawLxc(config).HasHook;
+        var devices = new GuestDevices(config);
+        var isShared = devices.Paths(view).Where(needed => needed.Path is ['/', ..])
+            .ToLookup(needed => view.Storages.Values.Any(storage => storage.Shares(needed.Path!)));
+        var local = await _paths.MissingAsync([.. isShared[false]]).ConfigureAwait(false);
+        if (local.Concat(devices.MissingHardware(cluster.Host, view)).FirstOrDefault() is { } missing)
+            return new(missing, IsCertain: !hasHook);
+        if (await _paths.MissingAsync([.. isShared[true]]).ConfigureAwait(false) is [var unmounted, ..])
+            return new(unmounted, IsCertain: false);
+        // Its failover is tried all the same, so that it ends in an error with the remedy.
+        return config.MayBeIncomplete && config.Node != view.Self
+            ? new($"the guest's lock '{config.Lock}' prevents its start (wait for that task)", IsCertain: false)
+            : null;
     }
 
     // Proxmox refuses a start whose hookscript is missing, and a snippet on local storage often exists on one node

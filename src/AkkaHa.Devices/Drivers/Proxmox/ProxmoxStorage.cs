@@ -23,6 +23,8 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <exception cref="FormatException">The storage's settings do not determine it.</exception>
     public string PathOf(string volume) => Type switch
     {
+        // Boot loaders are often uploaded as ISOs, and attached as disks.
+        _ when volume.Split('/', 2) is ["iso", var file] => $"{DirectoryOf("iso", "template/iso")}/{file}",
         "nfs" or "cifs" or "dir" or "cephfs" or "glusterfs" => $"{ImageDirectory}/{ImageOf(volume)}",
         "btrfs" => FormatOf(volume) == DiskFormat.Raw
             ? $"{ImageDirectory}/{Path.ChangeExtension(ImageOf(volume), null)}/disk.raw"
@@ -62,6 +64,9 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
 
     internal bool IsOn(string node) =>
         !ProxmoxFile.IsOn(Property("disable")) && ProxmoxFile.List(Property("nodes") ?? node).Contains(node);
+
+    /// <summary>Whether the path is in a directory that all nodes share.</summary>
+    internal bool Shares(string path) => IsShared && path.StartsWith(Root + "/", StringComparison.Ordinal);
 
     internal string DirectoryOf(string content, string usual) =>
         $"{Root}/{ProxmoxValue.Parse(Property("content-dirs") ?? "").Option(content)?.Trim('/') ?? usual}";

@@ -17,6 +17,8 @@ internal sealed record ProxmoxConfig(
         setting.Key.StartsWith("virtiofs", StringComparison.Ordinal)
         || setting.Value.Contains("mapping=", StringComparison.Ordinal));
 
+    public bool MayUseCustomCpu => Keys.GetValueOrDefault("cpu", "").Contains("custom-", StringComparison.Ordinal);
+
     /// <summary>The operation that has locked the guest, such as <c>backup</c>.</summary>
     public string? Lock => Keys.GetValueOrDefault("lock");
 
@@ -72,6 +74,9 @@ internal sealed record ProxmoxView(
     /// <summary>The names of all nodes, online or not.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
+    /// <summary>The administrator's own CPU models.</summary>
+    public ImmutableList<ProxmoxSection> CpuModels { get; init; } = [];
+
     /// <summary>This node's entries of the resource mappings.</summary>
     public ILookup<Mapping, ProxmoxValue> Mappings { get; init; } = ResourceMappings.None;
 
@@ -111,6 +116,9 @@ internal sealed record ProxmoxView(
                 Mappings = guests.Values.Any(guest => guest.MayUseMappings)
                     ? ResourceMappings.Read(host, self)
                     : ResourceMappings.None,
+                CpuModels = guests.Values.Any(guest => guest.MayUseCustomCpu)
+                    ? ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/virtual-guest/cpu-models.conf"))
+                    : [],
                 GuardedKinds = GuardMarks.OfAll(host, members),
             };
         }

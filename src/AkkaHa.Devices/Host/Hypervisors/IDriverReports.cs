@@ -25,6 +25,9 @@ internal interface IDriverReports
     /// <inheritdoc cref="StandbyStatus.Lacks" />
     ImmutableSortedDictionary<ResourceId, string> Lacks => StandbyStatus.None.Lacks;
 
+    /// <inheritdoc cref="StandbyStatus.Unjudged" />
+    ImmutableSortedDictionary<ResourceId, string> Unjudged => StandbyStatus.None.Unjudged;
+
     /// <summary>This host's part of <see cref="StandbyStatus.Supplies"/>. It may block.</summary>
     /// <param name="here">The managed guests on this host.</param>
     IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) => StandbyStatus.None.Supplies;

@@ -52,7 +52,7 @@ internal sealed record QemuNeeds(
         properties.GetValueOrDefault(key) ?? properties.GetValueOrDefault("");
 
     /// <summary>The properties in a value of either syntax. The first part without a key has the empty one.</summary>
-    private static Dictionary<string, string> Properties(string value)
+    public static Dictionary<string, string> Properties(string value)
     {
         Dictionary<string, string> properties = [];
         if (!value.StartsWith('{'))

@@ -16,6 +16,7 @@ internal static class StandbyMapping
             Supplies = { status.Supplies.ToDictionary() },
             CannotVote = status.CannotVote,
             Lacks = { status.Lacks.ToDictionary(guest => $"{guest.Key}", guest => guest.Value) },
+            Unjudged = { status.Unjudged.ToDictionary(guest => $"{guest.Key}", guest => guest.Value) },
             Memory = status.Memory is { } memory ? Write(memory) : null,
         };
         if (status.CheckAge is { } age)
@@ -31,6 +32,7 @@ internal static class StandbyMapping
         CheckAge = wire.HasCheckAgeTicks ? TimeSpan.FromTicks(wire.CheckAgeTicks) : null,
         CannotVote = wire.CannotVote,
         Lacks = wire.Lacks.ToImmutableSortedDictionary(guest => ResourceId.Parse(guest.Key), guest => guest.Value),
+        Unjudged = wire.Unjudged.ToImmutableSortedDictionary(each => ResourceId.Parse(each.Key), each => each.Value),
         Memory = wire.Memory is { } memory ? Read(memory) : null,
     };
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Xml.Linq;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -7,9 +8,6 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <param name="capabilities">The output of <c>virsh capabilities</c>.</param>
 internal sealed class HostResources(XElement capabilities)
 {
-    // The size of libvirt's CPU masks.
-    private const int MaxId = 16384;
-
     // libvirt's own tolerance.
     private const double TscTolerance = 250e-6;
 
@@ -23,20 +21,6 @@ internal sealed class HostResources(XElement capabilities)
     /// <summary>The TSC frequency in Hz that a domain asks for; 0 if it asks for none.</summary>
     public static long TscFrequency(XElement domain) => Number(
         domain.Elements("clock").Elements("timer").FirstOrDefault(timer => timer.Get("name") == "tsc").Get("frequency"));
-
-    /// <summary>The ids in a set such as <c>1-4,^3,6</c>.</summary>
-    public static SortedSet<long> Ids(string set)
-    {
-        SortedSet<long> ids = [];
-        foreach (var part in set.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-        {
-            var range = part.TrimStart('^').Split('-');
-            for (var id = Number(range[0]); id <= Math.Min(Number(range[^1]), MaxId); id++)
-                _ = part.StartsWith('^') ? ids.Remove(id) : ids.Add(id);
-        }
-
-        return ids;
-    }
 
     /// <summary>Reports the huge pages that the host lacks for a domain.</summary>
     /// <param name="domain">The domain.</param>
@@ -85,7 +69,7 @@ internal sealed class HostResources(XElement capabilities)
     }
 
     private static long? FirstMissing(string set, List<long> present) =>
-        present.Count == 0 ? null : Ids(set).Except(present).Select(id => (long?)id).FirstOrDefault();
+        present.Count == 0 ? null : IdSet.Parse(set).Except(present).Select(id => (long?)id).FirstOrDefault();
 
     private static IEnumerable<XElement> Pins(XElement domain) =>
         domain.Elements("vcpu").Concat(domain.Elements("cputune").Elements()).Where(pin => pin.Get("cpuset") is not null);
@@ -102,7 +86,7 @@ internal sealed class HostResources(XElement capabilities)
             .DefaultIfEmpty((Id: 0, Kib: Number(domain.Element("memory")?.Value)));
         return
             from cell in cells
-            let page = pages.Find(page => Ids(page.Get("nodeset") ?? "").Contains(cell.Id))
+            let page = pages.Find(page => IdSet.Parse(page.Get("nodeset") ?? "").Contains(cell.Id))
                 ?? pages.Find(page => page.Get("nodeset") is null)
             let size = pages.Count == 0 ? defaultKib : Number(page.Get("size"))
             where size > 0

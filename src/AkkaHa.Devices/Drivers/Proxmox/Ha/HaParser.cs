@@ -36,15 +36,23 @@ internal sealed class HaParser
     ];
 
     private readonly List<string> _unknown = [];
+    private readonly List<string> _infeasible = [];
     private readonly HashSet<string> _unread = [];
 
     private HaParser()
     {
     }
 
-    public static HaConfig Parse(HaTexts texts, HaFeatures features) => new HaParser().Read(texts, features);
+    /// <param name="texts">The files.</param>
+    /// <param name="features">What the installed version can express.</param>
+    /// <param name="nodes">All nodes; empty if they are not known. Some rules hold only on enough of them.</param>
+    public static HaConfig Parse(HaTexts texts, HaFeatures features, params IReadOnlyList<string> nodes) =>
+        new HaParser().Read(texts, features, nodes);
 
     public static ImmutableList<ProxmoxSection> Sections(string text) => ProxmoxFile.Sections(text.Split('\n'));
+
+    public static IEnumerable<ResourceId> Members(ProxmoxSection rule) =>
+        rule.List("resources").Where(text => ResourceId.TryParse(text, out _)).Select(ResourceId.Parse);
 
     public static HaRequest Request(string line) => ProxmoxFile.List(line) switch
     {
@@ -64,11 +72,12 @@ internal sealed class HaParser
         _ => new HaRequest.Unknown(line),
     };
 
-    private HaConfig Read(HaTexts texts, HaFeatures features)
+    private HaConfig Read(HaTexts texts, HaFeatures features, IReadOnlyList<string> nodes)
     {
         var oldGroups = Understood("groups.cfg", Sections(texts.Groups), "group");
         var enabled = Sections(texts.Rules).RemoveAll(rule => ProxmoxFile.IsOn(rule.Property("disable")));
-        var rules = Understood("rules.cfg", enabled, NodeRule, ResourceRule).ToLookup(rule => rule.Type);
+        var rules = Feasible(Understood("rules.cfg", enabled, NodeRule, ResourceRule), nodes)
+            .ToLookup(rule => rule.Type);
         var groups = rules[NodeRule].Concat(oldGroups).Select(Group).DistinctBy(group => group.Name)
             .ToImmutableSortedDictionary(group => group.Name, group => group);
         var nodeRules = rules[NodeRule].SelectMany(rule => Members(rule).Select(id => (id, rule.Name)))
@@ -92,6 +101,7 @@ internal sealed class HaParser
             Queue = [.. texts.Queue.Split('\n').Where(line => line.Trim().Length > 0).Select(Request)],
             Unread = [.. _unread],
             Unknown = [.. _unknown],
+            Infeasible = [.. _infeasible],
         };
     }
 
@@ -100,6 +110,15 @@ internal sealed class HaParser
         var byResult = sections.ToLookup(section => IsUnderstood(file, section, types.Contains(section.Type)));
         _unread.UnionWith(byResult[false].Where(s => s.Name.Length > 0).Select(s => HaConfig.NameOf(s.Name)));
         return [.. byResult[true]];
+    }
+
+    private List<ProxmoxSection> Feasible(List<ProxmoxSection> rules, IReadOnlyList<string> nodes)
+    {
+        var conflicts = new RuleConflicts(rules, nodes).Find();
+        _infeasible.AddRange(conflicts.Select(conflict =>
+            $"The HA rule {conflict.Key} is ignored, as Proxmox's HA does, because {conflict.Value}. "
+            + "Change or remove it: ha-manager rules"));
+        return rules.FindAll(rule => !conflicts.ContainsKey(rule.Name));
     }
 
     private bool IsUnderstood(string file, ProxmoxSection section, bool isKnownType)
@@ -201,9 +220,6 @@ internal sealed class HaParser
         new(HaConfig.NameOf(section.Name)),
         section.Property("affinity") == "negative" ? AffinityKind.Apart : AffinityKind.Together, Strict: true,
         [.. Members(section)]);
-
-    private static IEnumerable<ResourceId> Members(ProxmoxSection rule) =>
-        rule.List("resources").Where(text => ResourceId.TryParse(text, out _)).Select(ResourceId.Parse);
 
     private static ListedState State(string word) => word switch
     {

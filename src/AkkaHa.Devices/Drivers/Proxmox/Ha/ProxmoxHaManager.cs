@@ -64,8 +64,8 @@ internal sealed class ProxmoxHaManager(ProxmoxCluster cluster) : IPlatformHa
         var view = await (isNew ? cluster.ReadAsync() : cluster.RecentAsync()).ConfigureAwait(false);
         if (!hadQuorum || !view.IsQuorate)
             throw new IOException(ProxmoxReadiness.NoQuorum);
-        if (isNew)
-            _parsed = (texts, known.Value, HaParser.Parse(texts, known.Value));
+        if (isNew || _last?.View.Members.SequenceEqual(view.Members) != true)
+            _parsed = (texts, known.Value, HaParser.Parse(texts, known.Value, view.Members));
         var parsed = _parsed!.Value.Config;
         if (_last is not { } last || !ReferenceEquals(last.Parsed, parsed) || !ReferenceEquals(last.View, view))
             _last = last = (parsed, view, Complete(parsed, view));

@@ -167,14 +167,14 @@ public sealed class HaFilesTests
     {
         const string Rules = "node-affinity: one\n\tnodes a\n\tresources vm:100\n\n";
         const string Moved = "node-affinity: two\n\tnodes a:9,b\n\tresources vm:100,ct:1000\n\n"
-            + "resource-affinity: apart\n\taffinity negative\n\tresources vm:100,ct:1000\n";
+            + "resource-affinity: apart\n\taffinity negative\n\tresources vm:101,vm:102\n";
 
         Assert.Equal(
             [
                 "rules remove one",
                 "add ct:1000 --state stopped --failback 0",
                 "rules add node-affinity two --resources ct:1000,vm:100 --nodes a:2,b:1 --strict 0",
-                "rules add resource-affinity apart --resources ct:1000,vm:100 --affinity negative",
+                "rules add resource-affinity apart --resources vm:101,vm:102 --affinity negative",
             ],
             Calls(new("vm: 100\n", Rules: Rules), new(
                 "vm: 100\nct: 1000\n\tstate stopped\n\tfailback 0\n", Rules: Moved), _nine));
