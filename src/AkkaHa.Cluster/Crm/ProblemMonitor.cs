@@ -29,7 +29,7 @@ internal sealed class ProblemMonitor(
 
     public OutageAnnouncer Outages { get; } = new(crm, log);
 
-    /// <summary>The guests whose verdict was unprotected when all nodes were last present.</summary>
+    /// <summary>The guests whose verdict was unprotected when the verdicts were last checked.</summary>
     public ImmutableSortedSet<ResourceId> Unprotected { get; private set; } = [];
 
     public void OnElected()

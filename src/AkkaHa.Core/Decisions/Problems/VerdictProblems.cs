@@ -14,18 +14,21 @@ internal static class VerdictProblems
 {
     private const int MostNamed = 5;
 
+    private static readonly ProblemKind[] _absences = [ProblemKinds.NodeDown, ProblemKinds.DaemonStopped];
+
     /// <summary>
-    /// Verdicts are checked only while all nodes are present. An absent node is a problem of its own, and the CRM is
-    /// busy with its failover.
+    /// Verdicts are not checked while a node is away: that is a problem of its own, and the CRM is busy with its
+    /// failover. Once that problem is muted, nothing else would tell of the guests that are unprotected.
     /// </summary>
-    public static bool AreDue(ClusterState state, Observations seen) =>
-        state.IsArmed && state.Shutdown is null && state.Nodes.Values.All(
-            node => node.IsOnline && !seen.Unreachable.Contains(node.Name) && seen.ReportOf(node) is not null);
+    public static bool AreDue(ClusterState state, Observations seen) => state.IsArmed && state.Shutdown is null
+        && state.Nodes.Values.All(node => IsPresent(node, seen) || IsAbsenceMuted(state, seen, node.Name.Value));
 
     public static IEnumerable<Problem> Of(
         ClusterState state, Observations seen, IEnumerable<GuestVerdict> verdicts, IEnumerable<Problem> listed)
     {
-        var subjects = listed.ToLookup(problem => problem.Kind, problem => problem.Subject);
+        var subjects = listed
+            .Where(problem => !_absences.Contains(problem.Kind) || !IsAbsenceMuted(state, seen, problem.Subject))
+            .ToLookup(problem => problem.Kind, problem => problem.Subject);
         var unfit = subjects[ProblemKinds.NoFailover].ToHashSet();
         bool IsKnownToLackTarget(ResourceRecord guest) =>
             unfit.Contains($"{guest.Id}") || IsStorageDown(guest, seen) || seen.HasReplacedDisk(state, guest);
@@ -51,6 +54,12 @@ internal static class VerdictProblems
             select About(same.Key.Host, ProblemKinds.NotProtected, same.Key.Host.Value, Describe([.. same]));
         return stranded.Concat(others).Select(problem => problem with { AlertAfter = alertAfter });
     }
+
+    private static bool IsPresent(NodeRecord node, Observations seen) =>
+        node.IsOnline && !seen.Unreachable.Contains(node.Name) && seen.ReportOf(node) is not null;
+
+    private static bool IsAbsenceMuted(ClusterState state, Observations seen, string node) => state.Mutes.Exists(
+        mute => mute.Until > seen.Clock && _absences.Any(kind => mute.Covers(new(kind.Name, node))));
 
     private static Problem About(NodeName host, ProblemKind kind, string subject, string text) =>
         new(kind, subject, text)

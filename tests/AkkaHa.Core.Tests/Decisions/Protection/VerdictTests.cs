@@ -163,6 +163,49 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_setting_that_is_not_understood_makes_the_verdict_unknown_and_keeps_no_guest_down()
+    {
+        _cluster.Amend = report => report with
+        {
+            FenceTestAge = TimeSpan.Zero,
+            Standby = report.Standby with { Unjudged = report.Standby.Unjudged.Add(Cluster.Vm(1), "cxl0") },
+        };
+
+        Assert.Equal((ProtectionState.Unknown, Reasons.UnknownSetting), (Verdict.State, Verdict.Objection?.Reason));
+        Assert.Contains("cxl0", Assert.Single(_cluster.VerdictProblems()).Text);
+        _cluster.Kill(1);
+        Assert.Equal("pve2", _cluster.Run().Where(1));
+    }
+
+    [Theory]
+    [InlineData("node-down", "pve3", 1, true)]
+    [InlineData("node-down", "", 1, true)]
+    [InlineData("node-down", "pve3", -1, false)]
+    [InlineData("node-down", "pve2", 1, false)]
+    [InlineData("link-down", "", 1, false)]
+    public void Verdicts_are_checked_again_once_the_absence_of_a_node_is_muted(
+        string kind, string subject, int hours, bool isDue)
+    {
+        _cluster.Kill(3);
+
+        _cluster.Run().Change(state => state with { Mutes = [new(kind, subject, _cluster.Clock.AddHours(hours))] });
+
+        Assert.Equal(isDue, VerdictProblems.AreDue(_cluster.State, _cluster.Seen()));
+    }
+
+    [Fact]
+    public void A_muted_absence_does_not_stand_for_the_verdicts_that_it_causes()
+    {
+        GuestVerdict[] heldUp = [Verdict with { Answers = [new(Reasons.DeviceHeldUp, TimeSpan.Zero)] }];
+        Problem[] listed = [new(ProblemKinds.NodeDown, "pve3", "")];
+        Assert.Empty(VerdictProblems.Of(_cluster.State, _cluster.Seen(), heldUp, listed));
+
+        _cluster.Change(state => state with { Mutes = [new("node-down", "pve3", _cluster.Clock.AddHours(1))] });
+
+        Assert.Single(VerdictProblems.Of(_cluster.State, _cluster.Seen(), heldUp, listed));
+    }
+
+    [Fact]
     public void A_comparison_that_waits_for_a_hanging_storage_is_no_problem_of_its_own()
     {
         var storage = _cluster[1].Definition.Disks[0].Storage;
