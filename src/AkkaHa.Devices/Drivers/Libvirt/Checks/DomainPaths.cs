@@ -30,8 +30,8 @@ internal static class DomainPaths
 
     /// <summary>What libvirt needs to create UEFI variables that neither the host nor the cluster has yet.</summary>
     public static IEnumerable<NeededPath> Variables(XElement domain, IEnumerable<string> replicated) =>
-        from nvram in domain.Elements("os").Elements("nvram")
-        let path = nvram.Get("source", "file") ?? nvram.Value.Trim()
+        from nvram in domain.Elements("os").Elements().Where(each => each.Name.LocalName is "nvram" or "varstore")
+        let path = nvram.Get("source", "file") ?? nvram.Get("path") ?? nvram.Value.Trim()
         where path.Length > 0 && !replicated.Contains(path)
         from needed in (NeededPath[])[Of(nvram, nvram.Get("template")) with { Unless = [path] }, Parent(nvram, path)]
         select needed;

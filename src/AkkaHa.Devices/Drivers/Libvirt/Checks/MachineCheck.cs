@@ -41,7 +41,8 @@ internal sealed class MachineCheck(HostAnswers host)
         if (await MissingSecurityModelAsync(bundle.RunningSecurity).ConfigureAwait(false) is { } model)
             return $"the guest runs under the security driver {model}, which this host lacks "
                 + "(enable it, or restart the guest here with 'akkaha relocate')";
-        return bundle.RunningCpu is { } cpu && await LacksFeaturesAsync(domain, cpu).ConfigureAwait(false)
+        return bundle.RunningCpu is { } cpu
+            && await LacksFeaturesAsync(domain, RunningCpu.FeaturesOf(cpu)).ConfigureAwait(false)
             ? "the guest uses CPU features of its present host that this one lacks"
             : null;
     }

@@ -136,6 +136,7 @@ internal sealed class CopyDomain
     {
         if (os?.Element("loader") is { Value.Length: > 0 } loader && loader.Get("type") == "pflash")
             loader.SetAttributeValue("readonly", "yes");
+        os?.Element("varstore")?.SetAttributeValue("path", variables);
         if (os?.Element("nvram") is not { } nvram)
             return;
         if (nvram.Get("type") is not (null or "file"))

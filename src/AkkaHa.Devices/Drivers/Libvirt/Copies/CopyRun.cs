@@ -63,7 +63,7 @@ internal sealed class CopyRun(
         while grep -qs '<uuid>{_uuid}</uuid>' {_virsh.InShellPaths(files.Status(_name))}; do
             {_virsh.InShell} destroy {_uuid} || sleep 1
         done
-        rm -rf {_virsh.InShellPaths(files.Tpm($"{_uuid}"), files.Nvram(_name))}
+        rm -rf {_virsh.InShellPaths(files.Tpm($"{_uuid}"), files.Nvram(_name), files.Varstore(_name))}
         rm -rf {_virsh.InShellPaths(files.Data)}/domain-*-{RehearsalCopy.NamePrefix}*
         rm -f {_virsh.InShellPaths(files.Logs(_name))}
         """;

@@ -10,6 +10,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
 {
     private const string Nvram = "UEFI variables";
+    private const string JsonStore = "UEFI variable store";
     private const string Tpm = "TPM state";
 
     /// <summary>The local files by role. Files on shared storage are omitted.</summary>
@@ -80,7 +81,11 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
         var os = domain.Element("os");
         var nvram = os?.Element("nvram");
         var isUefi = os.Get("firmware") == "efi" || os.Get("loader", "type") == "pflash";
-        if (isUefi && os.Get("loader", "stateless") != "yes" && nvram.Get("type") is null or "file")
+        if (os?.Element("varstore") is { } store)
+        {
+            yield return (JsonStore, store.Get("path") ?? files.Varstore(domain.DomainName()));
+        }
+        else if (isUefi && os.Get("loader", "stateless") != "yes" && nvram.Get("type") is null or "file")
         {
             var named = nvram.Get("source", "file") ?? nvram?.Value.Trim();
             yield return (Nvram, string.IsNullOrEmpty(named) ? files.Nvram(domain.DomainName()) : named);

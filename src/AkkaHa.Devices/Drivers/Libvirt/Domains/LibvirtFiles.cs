@@ -63,6 +63,8 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     public string Nvram(string name) => $"{Data}/nvram/{name}_VARS.fd";
 
+    public string Varstore(string name) => $"{Data}/varstore/{name}.json";
+
     public string Tpm(string uuid) => _isSession ? $"{Data}/swtpm/{uuid}" : $"/var/lib/libvirt/swtpm/{uuid}";
 
     /// <summary>Maps a path as libvirt sees it to one for this process. libvirt may run in a container.</summary>

@@ -12,6 +12,10 @@ internal static class RunningCpu
 {
     private const string InvariantTsc = "invtsc";
 
+    // QEMU 10 derives these from the guest's topology, so no host offers them. libvirt ignores them in a migration,
+    // but before 11.10 it shows them in the live XML.
+    private static readonly string[] _ofTopology = ["ht", "cmp_legacy"];
+
     /// <summary>A domain's machine. A generated domain leaves the emulator and the architecture to libvirt.</summary>
     public static MachineQuery MachineOf(XElement domain) => new(
         domain.Devices("emulator").FirstOrDefault()?.Value, domain.Element("os").Get("type", "arch"),
@@ -64,6 +68,7 @@ internal static class RunningCpu
         cpu.Element("vendor"),
         from feature in cpu.Elements("feature")
         where feature.Get("name") != InvariantTsc && !disabled.Contains(feature.Get("name"))
+        where !_ofTopology.Contains(feature.Get("name"))
         select feature,
         from name in disabled.Order(StringComparer.Ordinal)
         select new XElement("feature", new XAttribute("policy", "disable"), new XAttribute("name", name))).Text();
