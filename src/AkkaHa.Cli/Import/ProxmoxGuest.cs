@@ -95,7 +95,7 @@ internal static class ProxmoxGuest
                     : null,
                 ExtraArguments = Arguments(id, keys),
                 Machine = machine,
-                Cpu = ProxmoxHardware.Cpu(keys.GetValueOrDefault("cpu"), notes),
+                Cpu = ProxmoxHardware.Cpu(keys, notes),
                 Sockets = Number(keys, "sockets", 1),
                 ScsiController = names.Any(key => ProxmoxDisks.Bus(key) == "scsi")
                     ? ProxmoxHardware.ScsiController(keys.GetValueOrDefault("scsihw"))
@@ -107,7 +107,8 @@ internal static class ProxmoxGuest
                 GenerationId = Guid.TryParse(keys.GetValueOrDefault("vmgenid"), out var generation) ? generation : null,
             },
         };
-        notes.AddRange(SkippedKeyNotes(keys));
+        notes.AddRange([.. SkippedKeyNotes(keys), .. ProxmoxHardware.Changes(keys, definition)]);
+        notes.AddRange(ha?.Infeasible ?? []);
         return new ImportedGuest(definition, notes.ToImmutable()) { Group = ours.Group, Rules = ours.Rules };
     }
 

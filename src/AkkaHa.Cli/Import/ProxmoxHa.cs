@@ -34,6 +34,9 @@ internal sealed class ProxmoxHa(HaTexts texts)
     // Only what the files say is carried over, and no default of a Proxmox version.
     private readonly HaConfig _config = HaParser.Parse(texts, new(HasRules: false));
 
+    /// <inheritdoc cref="HaConfig.Infeasible" />
+    public IEnumerable<string> Infeasible => _config.Infeasible;
+
     /// <summary>Reads the directory. A missing file counts as empty.</summary>
     /// <exception cref="FormatException">A file has an entry that is not understood.</exception>
     public static ProxmoxHa Read(string directory)

@@ -43,14 +43,16 @@ internal static partial class ProxmoxHardware
     }
 
     /// <summary>Translates a CPU setting such as <c>host,flags=+aes;-pcid,hidden=1</c>.</summary>
-    public static string? Cpu(string? text, ImmutableList<string>.Builder notes)
+    public static string? Cpu(ImmutableSortedDictionary<string, string> keys, ImmutableList<string>.Builder notes)
     {
-        var value = ProxmoxValue.Parse(text ?? "");
+        var value = ProxmoxValue.Parse(keys.GetValueOrDefault("cpu", ""));
+        var enlightenments = Enlightenments(keys.GetValueOrDefault("ostype"), keys.GetValueOrDefault("bios"));
         var model = value.Option("cputype") ?? (value.Main.Length > 0 ? value.Main : "kvm64");
         if (model.StartsWith("custom-", StringComparison.Ordinal))
         {
             notes.Add(
-                $"cpu: {model} is a custom Proxmox model; the guest gets this cluster's default. "
+                $"cpu: {model} is a custom Proxmox model; the guest gets this cluster's default"
+                + (enlightenments is [] ? ". " : $", without Hyper-V's {string.Join(',', enlightenments)}. ")
                 + "To change it: 'akkaha set ID --cpu MODEL'.");
             return null;
         }
@@ -61,10 +63,28 @@ internal static partial class ProxmoxHardware
             "x86-64-v2-AES" => ["+aes"],
             _ => [],
         };
-        flags = flags.Concat(ProxmoxFile.List(value.Option("flags") ?? ""));
+        flags = [.. flags, .. enlightenments, .. ProxmoxFile.List(value.Option("flags") ?? "")];
+        foreach (var name in value.Options.Keys.Except(["cputype", "flags", "hidden"]))
+            notes.Add($"cpu: {name} is not imported.");
         if (value.Has("hidden"))
             flags = flags.Append("kvm=off");
         return string.Join(',', flags.Distinct(StringComparer.Ordinal).Prepend(model.Replace("-AES", "", StringComparison.Ordinal)));
+    }
+
+    /// <summary>What the guest has under Proxmox, by a setting or by default, and will lack.</summary>
+    public static IEnumerable<string> Changes(ImmutableSortedDictionary<string, string> keys, ResourceDefinition guest)
+    {
+        if (keys.GetValueOrDefault("balloon") != "0")
+            yield return "balloon: the device is not imported; the guest keeps all its memory.";
+        if (guest.Hardware.Display is not null && ProxmoxFile.IsOn(keys.GetValueOrDefault("tablet", "1")))
+            yield return "tablet: the device is not imported; the guest has a PS/2 mouse.";
+        if (guest.Hardware.Sockets is { } sockets && guest.Cpus % sockets != 0)
+            yield return $"sockets: {guest.Cpus} vcpus do not fill {sockets} sockets evenly; the guest gets one.";
+        if (ProxmoxFile.IsOn(keys.GetValueOrDefault("numa")))
+            yield return "numa: the guest gets one NUMA node.";
+        var machine = ProxmoxValue.Parse(keys.GetValueOrDefault("machine", ""));
+        foreach (var name in machine.Options.Keys.Where(name => name != "type"))
+            yield return $"machine: {name} is not imported.";
     }
 
     /// <summary>The SCSI controller. Proxmox defaults to an old LSI model, which some guests depend on.</summary>
@@ -167,6 +187,19 @@ internal static partial class ProxmoxHardware
         }
 
         return arguments.ToImmutable();
+    }
+
+    // Without these, Windows keeps time badly and spins on locks. Proxmox gives none to Windows 7 with UEFI.
+    private static string[] Enlightenments(string? osType, string? bios)
+    {
+        string[] ofVista = ["hv-spinlocks=0x1fff", "hv-vapic", "hv-time", "hv-reset", "hv-vpindex", "hv-runtime"];
+        return (osType, bios) switch
+        {
+            ("wvista" or "w2k8" or "win7", "ovmf") => [],
+            ("wvista" or "w2k8", _) => ofVista,
+            (['w', 'i', 'n', ..], _) => [.. ofVista, "hv-relaxed", "hv-synic", "hv-stimer", "hv-ipi"],
+            _ => [],
+        };
     }
 
     // Windows licenses can be tied to the SMBIOS fields.

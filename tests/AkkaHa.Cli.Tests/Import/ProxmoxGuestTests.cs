@@ -57,6 +57,9 @@ public sealed class ProxmoxGuestTests
         	nodes pve1
         """;
 
+    private const string HyperV = ",hv-spinlocks=0x1fff,hv-vapic,hv-time,hv-reset,hv-vpindex,hv-runtime,hv-relaxed"
+        + ",hv-synic,hv-stimer,hv-ipi";
+
     private const string Guest = """
         # a comment
         agent: 1
@@ -95,8 +98,35 @@ public sealed class ProxmoxGuestTests
         Assert.Equal(2, definition.Hardware.Sockets);
         foreach (var told in new[] { "agent: 1", "ide2: the CD-ROM", "net0: VLAN 20", "net0: its firewall", "scsi1: cache=writeback would lose writes" })
             Assert.Contains(guest.Notes, note => note.StartsWith(told, StringComparison.Ordinal));
-        Assert.Equal(5, guest.Notes.Count);
+        Assert.Equal(["balloon", "tablet"], guest.Notes.Skip(5).Select(note => note.Split(':')[0]));
     }
+
+    [Theory]
+    [InlineData("ostype: win10", true, true)]
+    [InlineData("ostype: w2k8", true, false)]
+    [InlineData("ostype: win7\nbios: ovmf", false, false)]
+    [InlineData("ostype: l26", false, false)]
+    public void Windows_keeps_its_enlightenments(string settings, bool hasTime, bool hasTimer)
+    {
+        var flags = Read($"virtio0: ceph:vm-100-disk-0\n{settings}").Definition.Hardware.Cpu!.Split(',');
+
+        Assert.Equal((hasTime, hasTimer), (flags.Contains("hv-time"), flags.Contains("hv-stimer")));
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("sockets: 2\ncores: 2\nvcpus: 3", "sockets")]
+    [InlineData("numa: 1\nmachine: q35,viommu=intel\ncpu: host,phys-bits=40", "cpu numa machine")]
+    public void Hardware_that_changes_is_named(string settings, string notes) => Assert.Equal(
+        notes,
+        string.Join(' ', Read($"virtio0: ceph:vm-100-disk-0\nballoon: 0\ntablet: 0\n{settings}").Notes
+            .Select(note => note.Split(':')[0])));
+
+    [Theory]
+    [InlineData("nfs-vm", "/mnt/pve/nfs-vm/template/iso/loader.iso")]
+    [InlineData("share", "/mnt/pve/share/isos/loader.iso")]
+    public void An_ISO_that_is_attached_as_a_disk_is_found_among_the_ISOs(string storage, string path) =>
+        Assert.Equal(path, Read($"sata0: {storage}:iso/loader.iso,media=disk").Definition.Disks[0].Path);
 
     [Theory]
     [InlineData(
@@ -231,8 +261,10 @@ public sealed class ProxmoxGuestTests
     [Theory]
     [InlineData("", "pc", "kvm64,+lahf_lm,+sep", false)]
     [InlineData("machine: pc-q35-8.1+pve0\ncpu: host,flags=+aes;-pcid,hidden=1", "pc-q35-8.1", "host,+aes,-pcid,kvm=off", false)]
-    [InlineData("ostype: win11\nmachine: q35\ncpu: x86-64-v2-AES", "pc-q35-5.1", "x86-64-v2,+aes", true)]
-    [InlineData("ostype: win11\nmeta: creation-qemu=9.2.0,ctime=1\nlocaltime: 0", "pc-i440fx-9.2", "kvm64,+lahf_lm,+sep", false)]
+    [InlineData("ostype: win11\nmachine: q35\ncpu: x86-64-v2-AES", "pc-q35-5.1", "x86-64-v2,+aes" + HyperV, true)]
+    [InlineData(
+        "ostype: win11\nmeta: creation-qemu=9.2.0,ctime=1\nlocaltime: 0", "pc-i440fx-9.2",
+        "kvm64,+lahf_lm,+sep" + HyperV, false)]
     public void Machine_type_CPU_and_clock_are_preserved(string lines, string machine, string cpu, bool localTime)
     {
         var hardware = Read($"scsi0: ceph:a\n{lines}").Definition.Hardware;
@@ -256,7 +288,8 @@ public sealed class ProxmoxGuestTests
     [Fact]
     public void No_note_contains_a_password()
     {
-        var notes = Read("scsi0: ceph:a\nciuser: admin\ncipassword: $5$secret\nipconfig0: ip=dhcp").Notes;
+        var notes = Read("scsi0: ceph:a\nciuser: admin\ncipassword: $5$secret\nipconfig0: ip=dhcp\nballoon: 0\ntablet: 0")
+            .Notes;
         Assert.Contains("ciuser", Assert.Single(notes), StringComparison.Ordinal);
         Assert.DoesNotContain("secret", Assert.Single(notes), StringComparison.Ordinal);
     }
