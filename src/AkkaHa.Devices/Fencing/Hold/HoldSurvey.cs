@@ -21,9 +21,15 @@ internal sealed class HoldSurvey(FeederSettings settings, TimeProvider time)
 
     private enum Finding { NoProcessYet, Holdable, Unholdable }
 
+    /// <summary>A finding, with the times at which it was first and last made.</summary>
+    private sealed record Result(Finding Finding, long Since, long At);
+
     private readonly Lock _lock = new();
-    private readonly Dictionary<ResourceId, (Finding Finding, long At)> _results = [];
+    private readonly Dictionary<ResourceId, Result> _results = [];
     private readonly Lazy<bool> _canFilter = new(() => StorageFilter.Problem() is null);
+
+    /// <summary>Takes the place of the processes in a test.</summary>
+    internal Func<Dictionary<ResourceId, HoldCheck>>? Inspection { get; init; }
 
     public bool CanHoldAll(IReadOnlySet<ResourceId> guests)
     {
@@ -39,32 +45,37 @@ internal sealed class HoldSurvey(FeederSettings settings, TimeProvider time)
 
     private bool IsDue(ResourceId id) => !_results.TryGetValue(id, out var last) || last.Finding switch
     {
-        Finding.Holdable => time.GetElapsedTime(last.At) >= PassedFor,
+        // A QEMU that is starting has no disk open yet. So a result holds only for as long as it has held.
+        Finding.Holdable => time.GetElapsedTime(last.At) is var age
+            && (age >= PassedFor || age > time.GetElapsedTime(last.Since, last.At)),
         Finding.Unholdable => time.GetElapsedTime(last.At) >= FailedFor,
         _ => true,
     };
 
     private void Inspect(HashSet<ResourceId> guests)
     {
-        var checks = Checks(guests);
+        var checks = Inspection?.Invoke() ?? Checks(guests);
         var now = time.GetTimestamp();
         foreach (var id in guests)
         {
             if (checks.TryGetValue(id, out var check))
             {
                 var isHoldable = check.Obstacle is null && (!check.NeedsFilter || _canFilter.Value);
-                _results[id] = (isHoldable ? Finding.Holdable : Finding.Unholdable, now);
+                Note(id, isHoldable ? Finding.Holdable : Finding.Unholdable, now);
             }
             else if (!_results.TryGetValue(id, out var last) || last.Finding == Finding.Holdable)
             {
-                _results[id] = (Finding.NoProcessYet, now);
+                Note(id, Finding.NoProcessYet, now);
             }
             else if (time.GetElapsedTime(last.At) >= StartTime)
             {
-                _results[id] = (Finding.Unholdable, now);
+                Note(id, Finding.Unholdable, now);
             }
         }
     }
+
+    private void Note(ResourceId id, Finding finding, long now) => _results[id] =
+        new(finding, _results.TryGetValue(id, out var last) && last.Finding == finding ? last.Since : now, now);
 
     private Dictionary<ResourceId, HoldCheck> Checks(HashSet<ResourceId> guests)
     {

@@ -158,6 +158,34 @@ public abstract class HoldContract : IAsyncLifetime
     }
 
     [Fact]
+    public void A_guest_that_was_inspected_before_it_opened_its_disks_is_soon_inspected_again()
+    {
+        var (time, inspections) = (new SteppedTime(), 0);
+        var check = new HoldCheck(null, [], UsesCeph: false);
+        var survey = new HoldSurvey(new("none", WatchdogTimeout, RunDirectory, RunDirectory), time)
+        {
+            Inspection = () =>
+            {
+                inspections++;
+                return new() { [Id] = check };
+            },
+        };
+        bool CanHoldAfterASecond()
+        {
+            time.Seconds++;
+            return survey.CanHoldAll(new HashSet<ResourceId> { Id });
+        }
+
+        Assert.True(CanHoldAfterASecond());
+        check = check with { Obstacle = "its disk is on sshfs" };
+        Assert.False(CanHoldAfterASecond());
+
+        check = check with { Obstacle = null };
+        Assert.True(Enumerable.Range(0, 600).Select(_ => CanHoldAfterASecond()).ToList()[^1]);
+        Assert.InRange(inspections, 10, 20);
+    }
+
+    [Fact]
     public async Task A_held_guest_that_dies_has_crashed_and_the_host_is_not_reset()
     {
         var exit = new TaskCompletionSource<GuestExit>();
