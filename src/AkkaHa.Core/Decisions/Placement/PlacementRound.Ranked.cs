@@ -54,7 +54,9 @@ internal sealed partial class PlacementRound
             IsCutOff = IsCutOff(resource, slot),
             IsQuarantined = slot.Node.IsQuarantined && !Occupies(resource, slot),
             ReliesOnUse = ReliesOnUse(resource, slot),
-            LacksDevice = slot.Report is { Standby.Lacks: { IsEmpty: false } lacks } && lacks.ContainsKey(resource.Id),
+            // It would otherwise leave its node for one that has not checked it yet.
+            LacksDevice = resource.LastNode != slot.Name
+                && slot.Report is { Standby.Lacks: { IsEmpty: false } lacks } && lacks.ContainsKey(resource.Id),
             IsUnsteady = Quarantine.IsUnsteady(slot.Node, _seen.Clock),
             Suspects = IsSuspect(resource) ? slot.Suspects.Remove(resource.Id).Count : 0,
             MemoryShare = slot.MemoryShareWith(Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib),
