@@ -84,7 +84,7 @@ class ProxmoxCluster(Hosts):
         def is_online() -> bool:
             status = self.api("/v1/status", node)
             return status is not None and not status["stale"] and all(
-                each["condition"] == "online" for each in status["nodes"])
+                each["condition"] in ("online", "arbiter") for each in status["nodes"])
 
         if self.has_akkaha():
             until(is_online, f"{node} to see all nodes online")
@@ -151,7 +151,8 @@ class ProxmoxCluster(Hosts):
         first = BMC_OPTIONS if has_bmcs and BMC_OPTIONS else "" if has_guests else "--softdog --virtual-host"
         arbiters = [host for host in NODES if host not in self.members]
         for host in arbiters:
-            first += f" --arbiter {host}=$(awk '$1 == \"host:\" {{ print $2 }}' /etc/pve/corosync.conf)"
+            addresses = (f"{each}=$(getent ahosts {each} | awk 'NR == 1 {{ print $1 }}')" for each in NODES)
+            first += f" --arbiter {host} --nodes {','.join(addresses)}"
         # The last node switches over.
         for host in (NODES[0], *arbiters, *self.members[1:]):
             options = first if host == NODES[0] else f"--join {NODES[0]}"

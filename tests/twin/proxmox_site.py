@@ -48,6 +48,8 @@ class Site:
         self.remove(missing)
         in_parallel(lambda kind: self.guests.update({kind: plan[kind][0](plan[kind][1])}), missing)
         add_all(self.lab, [self.guests[kind] for kind in missing])
+        if moved := [kind for kind, process in self.processes().items() if process.node != plan[kind][1]]:
+            raise Mismatch(f"these have not started on the node of their configuration: {', '.join(moved)}")
 
     def remove(self, kinds: list[str]) -> None:
         in_parallel(Guest.remove, [self.guests.pop(kind) for kind in kinds if kind in self.guests])
