@@ -233,6 +233,10 @@ class Guest:
         settled = ("started", view.node) if view.requested == "started" else ("stopped", "")
         return (view.published, view.runs_on) == settled
 
+    def start(self) -> None:
+        """On the node of its configuration. AkkaHa would avoid one that has just failed twice."""
+        self.lab.run(self.config()[0], f"{self.tool} start {self.number}", check=True)
+
     def crash(self) -> None:
         self.lab.run(self.view().runs_on, self._kill(), check=True)
 

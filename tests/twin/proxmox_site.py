@@ -47,9 +47,9 @@ class Site:
         missing = [kind for kind, (_, node) in plan.items() if kind not in processes or processes[kind].node != node]
         self.remove(missing)
         in_parallel(lambda kind: self.guests.update({kind: plan[kind][0](plan[kind][1])}), missing)
-        add_all(self.lab, [self.guests[kind] for kind in missing])
-        if moved := [kind for kind, process in self.processes().items() if process.node != plan[kind][1]]:
-            raise Mismatch(f"these have not started on the node of their configuration: {', '.join(moved)}")
+        created = [self.guests[kind] for kind in missing]
+        in_parallel(Guest.start, created)
+        add_all(self.lab, created)
 
     def remove(self, kinds: list[str]) -> None:
         in_parallel(Guest.remove, [self.guests.pop(kind) for kind in kinds if kind in self.guests])
