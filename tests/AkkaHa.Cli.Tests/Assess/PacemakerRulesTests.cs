@@ -42,6 +42,34 @@ public sealed class PacemakerRulesTests : IPresentManager
         Assert.DoesNotContain("hunter22", ReportJson.Of(report), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Kdump_fences_no_host_without_power_and_delays_the_next_level()
+    {
+        _cib.Device("dump", "fence_kdump", "");
+        Assert.Equal(Fate.StaysDown, First().Fate);
+        Assert.Contains("crash dump", First().Problem, StringComparison.Ordinal);
+
+        _cib.Bmcs().Add("fencing-topology", """
+            <fencing-level target='h1' index='1' devices='dump'/><fencing-level target='h1' index='2' devices='bmc1'/>
+            """);
+
+        Assert.Equal((Fate.Returns, 75), (First().Fate, First().AfterSeconds));
+    }
+
+    [Theory]
+    [InlineData("start", "remote-host")]
+    [InlineData("stop", "guest-down")]
+    public void A_guest_on_a_remote_host_is_not_down(string lastOperation, string remark)
+    {
+        _cib.Bmcs().Guests("far").Add("status", $"""
+            <node_state id='r1' uname='r1' remote_node='true'><lrm><lrm_resources><lrm_resource id='far'>
+            <lrm_rsc_op operation='{lastOperation}' call-id='12' rc-code='0'/>
+            <lrm_rsc_op operation='monitor' call-id='9' rc-code='0'/></lrm_resource></lrm_resources></lrm></node_state>
+            """);
+
+        Assert.Equal(remark, Assert.Single(Assess().Remarks, each => each.Text.Contains("far")).Name);
+    }
+
     [Theory]
     [InlineData("maintenance mode", "--name maintenance-mode --delete")]
     [InlineData("host in maintenance", "--node h1 --name maintenance --delete")]

@@ -44,7 +44,11 @@ internal sealed partial class PacemakerFencing(Cib cib, Func<CibNode, string, st
         var flaws = levels.ConvertAll(level => level.Select(device => Flaw(device, node, survivors, losesDevices))
             .FirstOrDefault(flaw => flaw is not null));
         if (flaws.IndexOf(null) is var first and >= 0)
-            return new(levels[first].Aggregate(TimeSpan.Zero, (sum, device) => sum + TimeOf(device, node)));
+        {
+            var devices = levels.Take(first).SelectMany(level => level).Where(IsKdump).Concat(levels[first]);
+            return new(devices.Aggregate(TimeSpan.Zero, (sum, device) => sum + TimeOf(device, node)));
+        }
+
         return WaitsForWatchdog
             ? Fault(Reasons.DeviceUntested, $"only a test shows whether SBD takes over: {flaws[0]!.Text}")
             : new(null, flaws[0]);
@@ -78,8 +82,16 @@ internal sealed partial class PacemakerFencing(Cib cib, Func<CibNode, string, st
                 + "twice. Set stonith-watchdog-timeout to twice SBD_WATCHDOG_TIMEOUT", wait);
     }
 
+    private static bool IsKdump(CibResource device) => device.Type == "fence_kdump";
+
     private Answer? Flaw(CibResource device, CibNode node, List<CibNode> survivors, bool losesDevices)
     {
+        if (IsKdump(device))
+        {
+            return new(Reasons.NoFencing, null, $"the fence device {device.Id} only confirms a kernel that is writing "
+                + "a crash dump, and fails after a power cut or a hang. Add a level with a BMC or SBD");
+        }
+
         var able = survivors.FindAll(each => cib.ScoreOf(device, each, _constraints) >= 0);
         var limit = device.Parameters.Duration("pcmk_reboot_timeout") ?? cib.Options.Duration("fencing-timeout")
             ?? cib.Options.Duration("stonith-timeout") ?? DefaultTimeout;
@@ -101,6 +113,9 @@ internal sealed partial class PacemakerFencing(Cib cib, Func<CibNode, string, st
     private TimeSpan TimeOf(CibResource device, CibNode node)
     {
         var parameters = device.Parameters;
+        // It waits in vain for a message from the node.
+        if (IsKdump(device))
+            return parameters.Duration("timeout") ?? DefaultTimeout;
         var own = (parameters["pcmk_delay_base"] ?? "").Split([';', ' ']).Select(entry => entry.Split(':'))
             .FirstOrDefault(entry => entry is [_] || entry[0] == node.Name)?[^1];
         var least = CibValues.ParseDuration(own) ?? TimeSpan.Zero;

@@ -54,12 +54,18 @@ internal sealed class PacemakerRules : IManagerRules
             }
 
             var areAllSeen = _cluster.Hosts.TrueForAll(host => host.Survey is { Outage: null });
-            var idle = _cib.Guests.Where(guest => guest is { IsDisabled: false, IsManaged: true })
-                .Except(_resources.Values).Select(guest => guest.Id).ToList();
-            if (areAllSeen && idle.Count > 0)
+            var unseen = _cib.Guests.Where(guest => guest is { IsDisabled: false, IsManaged: true })
+                .Except(_resources.Values).ToLookup(_cib.RemoteHostOf, guest => guest.Id);
+            if (areAllSeen && unseen.Contains(null))
             {
                 yield return new(RemarkKind.Critical, "guest-down",
-                    $"No host runs {string.Join(", ", idle)}. See: crm_mon --one-shot --inactive --failcounts");
+                    $"No host runs {string.Join(", ", unseen[null])}. See: crm_mon --one-shot --inactive --failcounts");
+            }
+
+            foreach (var remote in unseen.Where(host => host.Key is not null))
+            {
+                yield return new(RemarkKind.Unknown, "remote-host",
+                    $"What becomes of {string.Join(", ", remote)} if the Pacemaker Remote host {remote.Key} fails.");
             }
 
             if (Bystanders() is [_, ..] restarted)

@@ -51,15 +51,16 @@ internal static class GuestImport
         Cib cib, IEnumerable<PacemakerGuest> guests, Func<PacemakerGuest, string?> whyStuck)
     {
         var judged = guests
-            .Select(guest => guest with { Obstacle = guest.IsDone ? null : Own(guest) ?? whyStuck(guest) })
+            .Select(guest => guest with { Obstacle = guest.IsDone ? null : Own(cib, guest) ?? whyStuck(guest) })
             .ToList();
         var ties = CibConstraint.AllOf(cib).FindAll(each => each.IsMandatory && each.Kind != ConstraintKind.Location);
+        var services = new HostServices(cib).All;
         // A guest that stays keeps those that are tied to it.
         for (var isSettled = false; !isSettled;)
         {
             var taken = judged.Where(guest => guest.Obstacle is null).Select(guest => guest.Resource).ToHashSet();
             judged = judged.ConvertAll(guest => guest is { Obstacle: null, IsDone: false }
-                ? guest with { Obstacle = Tie(guest.Resource, ties, taken) }
+                ? guest with { Obstacle = Tie(guest.Resource, ties, [.. taken, .. services]) }
                 : guest);
             isSettled = judged.Count(guest => guest.Obstacle is null) == taken.Count;
         }
@@ -67,7 +68,7 @@ internal static class GuestImport
         return judged;
     }
 
-    private static string? Own(PacemakerGuest guest) => guest switch
+    private static string? Own(Cib cib, PacemakerGuest guest) => guest switch
     {
         { Resource.IsCloned: true } => "It is part of a clone. Make it a resource of its own.",
         _ when guest.Resource.Meta["remote-node"] is not null =>
@@ -78,6 +79,8 @@ internal static class GuestImport
             "The agent creates its disk. Delete its parameter backingfile.",
         { Resource: { IsManaged: false, IsReleased: false } } =>
             "It is unmanaged or in maintenance, so somebody may be working on it. End that first.",
+        _ when cib.RemoteHostOf(guest.Resource) is { } remote =>
+            $"It runs on the Pacemaker Remote host {remote}. Move it to a cluster node.",
         { File: null } => $"No host has a domain in {guest.Resource.ConfigFile}. Restore that file.",
         { Found.Why: { } why } => why,
         // One that has ended since its release has no manager that could start it.
@@ -88,14 +91,14 @@ internal static class GuestImport
     };
 
     // Pacemaker would stop or move the other resource, such as the guest's file system, without regard to the guest.
-    private static string? Tie(CibResource guest, List<CibConstraint> ties, HashSet<CibResource> taken) => (
+    private static string? Tie(CibResource guest, List<CibConstraint> ties, HashSet<CibResource> harmless) => (
         from tie in ties
         where tie.Resources.Contains(guest)
-        let other = tie.Resources.FirstOrDefault(resource => !taken.Contains(resource))
+        let other = tie.Resources.FirstOrDefault(resource => !harmless.Contains(resource))
         where other is not null || tie.Kind == ConstraintKind.Ticket
         select other is null
             ? $"It depends on a ticket. Delete the constraint {tie.Id}."
             : $"'{tie.Id}' ties it to {other.Id}, which stays with Pacemaker. "
-                + (other.IsGuest ? "Solve that first." : "Provide that without Pacemaker, or remove the tie."))
+                + (other.IsGuest ? "Solve that first." : "Provide that on every host first."))
         .FirstOrDefault();
 }

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Pacemaker;
 
@@ -31,7 +32,23 @@ internal static class PacemakerCommand
                     .Run(confirm);
             }),
         Watchdog(),
+        OwnNode(),
     };
+
+    private static Command OwnNode()
+    {
+        var command = ClusterSteps.Command(
+            "node", "Print this host's name and condition, for the resource agent.", [],
+            async (_, endpoint, _, stop) =>
+            {
+                var name = SettingsReader.ReadFile(NodeFile).Node;
+                var answer = await ClusterSteps.Sender(endpoint)(StatusRequest.Instance).WaitAsync(stop)
+                    .ConfigureAwait(false);
+                Console.WriteLine($"{name} {(answer as StatusReply)?.Nodes.Find(n => n.Name == name)?.Condition}");
+            });
+        command.Hidden = true;
+        return command;
+    }
 
     private static Command Watchdog()
     {

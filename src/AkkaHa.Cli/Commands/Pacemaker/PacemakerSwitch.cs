@@ -183,6 +183,13 @@ internal sealed class PacemakerSwitch(PacemakerSteps steps, string secrets)
                 .ConfigureAwait(false);
         }
 
+        if (new HostServices(plan.Cib) is { Vital: [_, ..] } services && plan.Taken.Count > 0)
+        {
+            steps.Print($"add the clone {CibResource.Drain}");
+            await steps.Here("cibadmin --modify --scope configuration --xml-pipe", services.Drain().ToString())
+                .ConfigureAwait(false);
+        }
+
         // A migration that is under way would otherwise be left half done.
         await steps.Run(AwaitIdle.Split(' ')).ConfigureAwait(false);
         var taken = plan.Taken.ConvertAll(guest => guest.Resource);

@@ -16,6 +16,8 @@ internal sealed class PlacementImport(
     private readonly List<CibConstraint> _constraints = CibConstraint.AllOf(cib)
         .FindAll(constraint => constraint.Resources.Any(resource => ids.ContainsKey(resource.Id)));
 
+    private readonly List<CibResource> _services = new HostServices(cib).All;
+
     public IEnumerable<AffinityRule> Rules =>
         from constraint in _constraints
         where constraint is { Kind: ConstraintKind.Colocation, Score: not 0 } && IsKept(constraint)
@@ -28,16 +30,11 @@ internal sealed class PlacementImport(
     public IEnumerable<string> Losses =>
     [
         .. from constraint in _constraints
-           where !IsKept(constraint)
+           where !IsKept(constraint) && !IsTieToHosts(constraint)
            select $"the constraint {constraint.Id}: " + (constraint.IsPlain
                ? "it names a resource that stays with Pacemaker"
                : "it depends on attributes, dates, other actions or nested sets"),
-        .. from guest in cib.Guests
-           where ids.ContainsKey(guest.Id) && guest.Parameters["monitor_scripts"] is [_, ..]
-           select $"the monitor scripts of {guest.Id}: use 'akkaha set --health'",
-        .. from guest in cib.Guests
-           where ids.ContainsKey(guest.Id) && guest.Parameters["snapshot"] is [_, ..]
-           select $"the parameter 'snapshot' of {guest.Id}: a stop shuts it down",
+        .. DroppedSettings.Of(cib.Guests.Where(guest => ids.ContainsKey(guest.Id))),
     ];
 
     /// <summary>The nodes that a guest prefers or is restricted to; null if all are equal.</summary>
@@ -87,6 +84,9 @@ internal sealed class PlacementImport(
     public static string Name(string id) => string.Concat(
         (char.IsAsciiLetter(id[0]) ? id : "x" + id).Take(MaxNameLength)
             .Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-'));
+
+    private bool IsTieToHosts(CibConstraint constraint) => constraint.Kind != ConstraintKind.Location
+        && constraint.Resources.Except(_services).Count() == 1 && constraint.Resources.Any(_services.Contains);
 
     private bool IsKept(CibConstraint constraint) => constraint.IsPlain
         && (constraint.Kind == ConstraintKind.Location || constraint.Resources.All(each => ids.ContainsKey(each.Id)));

@@ -20,7 +20,8 @@ internal sealed record SwitchPlan(Cib Cib, List<PacemakerGuest> Guests, FenceImp
         Guests.FindAll(guest => guest is { Obstacle: not null, Found: not null, Resource.IsReleased: true });
 
     /// <summary>Why Pacemaker keeps running; null if it is stopped.</summary>
-    public string? WhyPacemakerStays => Cib.Resources.Where(each => each is { IsFenceDevice: false, IsProbe: false })
+    public string? WhyPacemakerStays => Cib.Resources
+        .Where(each => each is { IsFenceDevice: false, IsProbe: false, Id: not CibResource.Drain })
         .Except(Taken.Select(guest => guest.Resource)).Select(each => each.Id).ToList() is [_, ..] others
         ? $"it keeps {string.Join(", ", others)}"
         : WatchdogObstacle;
@@ -61,6 +62,12 @@ internal sealed record SwitchPlan(Cib Cib, List<PacemakerGuest> Guests, FenceImp
         yield return WhyPacemakerStays is { } why
             ? $"  - leave Pacemaker running, with its fencing: {why}"
             : "  - stop and mask Pacemaker and Corosync on all hosts";
+        if (new HostServices(Cib).Vital is [_, ..] services && Taken.Count > 0)
+        {
+            yield return $"  - add the clone {CibResource.Drain}, which moves the guests off a host before Pacemaker "
+                + $"stops {string.Join(", ", services)} there";
+        }
+
         if (TakesWatchdogs)
         {
             yield return "  - take each host's watchdog from SBD, which restarts the host's daemon";

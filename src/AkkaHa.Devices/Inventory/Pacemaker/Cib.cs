@@ -83,10 +83,23 @@ internal sealed class Cib
         var locations = constraints
             .Where(each => each.Kind == ConstraintKind.Location && each.Resources.Contains(resource))
             .ToList();
+        var exclusive = locations.FindAll(each => each.IsExclusive);
+        if (exclusive.Count > 0 && exclusive.TrueForAll(each => each.IsPlain && !each.Nodes.Contains(node.Name)))
+            return -CibValues.Infinity;
         var scores = locations.Where(each => each.Nodes.Contains(node.Name)).Select(each => each.Score).ToList();
         var mayBeAllowedByRule = locations.Exists(each => !each.IsPlain);
         return scores.Count > 0 || IsSymmetric || mayBeAllowedByRule ? CibValues.Sum(scores) : -CibValues.Infinity;
     }
+
+    /// <summary>The Pacemaker Remote host on which a resource runs; null if it runs on none.</summary>
+    public string? RemoteHostOf(CibResource resource) => (
+        from state in Root.Elements("status").Elements("node_state")
+        where CibValues.OfAttributes(state).Flag("remote_node") == true
+        from history in state.Descendants("lrm_resource")
+        where CibValues.Id(history) == resource.Id
+        let last = history.Elements("lrm_rsc_op").Select(CibValues.OfAttributes).MaxBy(op => op.Score("call-id"))
+        where last?["operation"] is "start" or "monitor" or "migrate_from" && last["rc-code"] == "0"
+        select (string?)state.Attribute("uname") ?? CibValues.Id(state)).FirstOrDefault();
 
     private CibNode ReadNode(XElement node)
     {

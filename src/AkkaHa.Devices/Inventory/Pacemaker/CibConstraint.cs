@@ -21,6 +21,9 @@ internal sealed record CibConstraint(string Id, ConstraintKind Kind, IReadOnlyLi
     /// </summary>
     public bool IsPlain { get; init; } = true;
 
+    /// <summary>Whether a location keeps its resources off the nodes that no such location names.</summary>
+    public bool IsExclusive { get; init; }
+
     public bool IsMandatory => Math.Abs(Score) == CibValues.Infinity;
 
     public IEnumerable<CibResource> Resources => Members.SelectMany(member => member);
@@ -77,7 +80,11 @@ internal sealed record CibConstraint(string Id, ConstraintKind Kind, IReadOnlyLi
         };
         return element.Name.LocalName switch
         {
-            "rsc_location" => ReadLocation(cib, element, constraint with { Kind = ConstraintKind.Location }),
+            "rsc_location" => ReadLocation(cib, element, constraint with
+            {
+                Kind = ConstraintKind.Location,
+                IsExclusive = values["resource-discovery"] == "exclusive",
+            }),
             "rsc_colocation" => constraint with
             {
                 Kind = ConstraintKind.Colocation,

@@ -8,6 +8,9 @@ internal sealed class CibResource
     /// <summary>The meta attribute of a guest that Pacemaker has released to AkkaHa.</summary>
     public const string Mark = "akkaha";
 
+    /// <summary>The id of the resource that has AkkaHa drain a host.</summary>
+    public const string Drain = "akkaha-drain";
+
     private readonly XElement _element;
     private readonly XElement? _template;
     private readonly XElement _configuration;

@@ -86,6 +86,74 @@ public sealed class ImportTests
     }
 
     [Fact]
+    public void Exclusive_discovery_restricts_a_guest_to_those_nodes()
+    {
+        _cib.Guests("a").Add("constraints", """
+            <rsc_location id='one' rsc='a' node='h1' score='0' resource-discovery='exclusive'/>
+            <rsc_location id='two' rsc='a' node='h2' score='0' resource-discovery='exclusive'/>
+            """);
+
+        Assert.Equal("avoid h3 restricted", GroupOfFirst());
+    }
+
+    [Fact]
+    public void Each_setting_is_taken_or_listed_without_its_value()
+    {
+        _cib.Add("resources", Domain("a", "allow-migrate=false|priority=1", "start_resources=true|future=hunter22")
+                + Domain("b", "allow-migrate=true", "start_resources=true|autoset_utilization_cpu=false"))
+            .Add("op_defaults", Set("meta_attributes", "on-fail=block"));
+
+        Assert.Equal(
+            [
+                "the meta attribute 'allow-migrate' of a", "the parameter 'start_resources' of a, b",
+                "the parameter 'future' of a", "on-fail=block for the monitor of a, b",
+                "on-fail=block for the start of a, b", "on-fail=block for the stop of a, b",
+            ],
+            Import().Import.Losses.Select(loss => loss.Split(':')[0]));
+    }
+
+    [Theory]
+    [InlineData("systemd:libvirtd", "", "", true)]
+    [InlineData("ocf:heartbeat:Filesystem", "clone-max=3", "", true)]
+    [InlineData("ocf:pacemaker:ping", "", "", true)]
+    [InlineData("ocf:heartbeat:Filesystem", "clone-max=2", "", false)]
+    [InlineData("ocf:heartbeat:Filesystem", "", "<rsc_location id='l' rsc='all' node='h3' score='-INFINITY'/>", false)]
+    [InlineData("ocf:heartbeat:Filesystem", "", "<rsc_order id='d' first='mirror' then='all'/>", false)]
+    [InlineData("ocf:linbit:drbd", "promotable=true", "", false)]
+    [InlineData("ocf:heartbeat:IPaddr2", "", "", false)]
+    public void A_guest_is_taken_if_it_is_tied_only_to_what_every_host_provides(
+        string agent, string meta, string constraint, bool isTaken)
+    {
+        _cib.Add("resources", $"""
+            {Domain("a", "target-role=Stopped")}
+            <clone id='all'>{Set("meta_attributes", meta)}{Primitive("service", agent)}</clone>
+            <master id='mirror'>{Primitive("drbd", "ocf:linbit:drbd")}</master>
+            """).Colocation("a", "all", "INFINITY")
+            .Add("constraints", $"<rsc_order id='o' first='all' then='a'/>{constraint}");
+        var cib = _cib.Cib;
+
+        var judged = GuestImport.Judge(cib, [new(cib.Guests.Single(), new(new("h1"), "a", null))], _ => null);
+
+        Assert.Equal(isTaken, judged[0].Obstacle is null);
+        Assert.Equal(isTaken, !Import().Import.Losses.Any());
+    }
+
+    [Fact]
+    public void The_drain_is_stopped_before_each_service_that_guests_use()
+    {
+        _cib.Add("resources", $"""
+            <clone id='fs'><group id='g'>{Primitive("dlm", "ocf:pacemaker:controld")}
+            {Primitive("gfs", "ocf:heartbeat:Filesystem")}</group></clone>
+            <clone id='net'>{Primitive("ping", "ocf:pacemaker:ping")}</clone>
+            {Primitive("moves", "ocf:heartbeat:Filesystem")}
+            """);
+
+        var order = Assert.Single(new HostServices(_cib.Cib).Drain().Descendants("rsc_order"));
+
+        Assert.Equal(("fs", "akkaha-drain-clone"), (order.Attribute("first")?.Value, order.Attribute("then")?.Value));
+    }
+
+    [Fact]
     public void Values_come_from_the_resource_then_its_template_then_its_group_then_the_defaults()
     {
         _cib.Add("rsc_defaults", Set("meta_attributes", "w=4|x=4|y=4|z=4")).Add("resources", $"""

@@ -87,13 +87,26 @@ public sealed class PacemakerSwitchTests : IToolRunner
     {
         Found("mail");
         _cib.Bmcs().Guests("mail").Colocation("db", "share", "INFINITY")
-            .Add("resources", $"<clone id='share'>{Primitive("mount", "ocf:heartbeat:Filesystem")}</clone>");
+            .Add("resources", Primitive("share", "ocf:heartbeat:Filesystem"));
 
         await Switch();
 
         Assert.Equal(["devices", "fence test", "release", "adopt mail Started"], _changes.Distinct());
         Assert.Equal(["web", "db"], _cib.Cib.Guests.Where(guest => guest.IsManaged).Select(guest => guest.Id));
         AssertStays("web", "'order' ties it to db");
+    }
+
+    [Fact]
+    public async Task Guests_on_a_file_system_of_all_hosts_are_taken_once_a_standby_would_drain_them()
+    {
+        _cib.Bmcs().Colocation("db", "share", "INFINITY")
+            .Add("resources", $"<clone id='share'>{Primitive("mount", "ocf:heartbeat:Filesystem")}</clone>");
+
+        await Switch();
+
+        Assert.Equal(
+            ["devices", "fence test", "drain", "release", "adopt db Started", "adopt web Started"],
+            _changes.Distinct());
     }
 
     [Theory]
@@ -191,6 +204,7 @@ public sealed class PacemakerSwitchTests : IToolRunner
             _ when _isStopped => null,
             ["crm_resource", "--wait", ..] => "",
             ["crm_attribute", ..] => Change("maintenance-mode", () => _cib.Options("maintenance-mode=true")),
+            ["cibadmin", "--modify", _, "configuration", ..] => Change("drain", () => { }),
             ["cibadmin", "--modify", ..] => Change("release", () => Merge(XElement.Parse(input))),
             ["cibadmin", "--delete", _, var path] => Change("return", () => Marks(path.Split('\'')[1]).Remove()),
             _ => throw new NotSupportedException(line),
