@@ -288,8 +288,8 @@ public sealed class ProxmoxGuestTests
     [Fact]
     public void No_note_contains_a_password()
     {
-        var notes = Read("scsi0: ceph:a\nciuser: admin\ncipassword: $5$secret\nipconfig0: ip=dhcp\nballoon: 0\ntablet: 0")
-            .Notes;
+        var notes = Read(
+            "scsi0: ceph:a\nciuser: admin\ncipassword: $5$secret\nipconfig0: ip=dhcp\nballoon: 0\ntablet: 0").Notes;
         Assert.Contains("ciuser", Assert.Single(notes), StringComparison.Ordinal);
         Assert.DoesNotContain("secret", Assert.Single(notes), StringComparison.Ordinal);
     }
