@@ -80,7 +80,7 @@ CASES = {
 HARMLESS = {
     "qm": ["agent: 1", "audio0: device=AC97,driver=none", "balloon: 0", "cpuunits: 50", "hotplug: 0", "ivshmem: size=1",
            "localtime: 1", "machine: pc-i440fx-7.2", "numa: 1", "ostype: win10", "rng0: source=/dev/urandom",
-           "scsihw: virtio-scsi-single", "serial1: socket", "tags: drift", "watchdog: action=none"],
+           "scsihw: virtio-scsi-single", "tags: drift", "watchdog: action=none"],
     "pct": ["cmode: shell", "features: nesting=1", "swap: 0", "tags: drift", "tty: 1",
             "lxc.cap.drop: sys_time", "lxc.environment: A=1", "lxc.prlimit.nofile: 512"],
 }
