@@ -170,7 +170,11 @@ public sealed class ProxmoxGuestTests
     [InlineData("nfs-vm:205/base-205-disk-0.qcow2/209/vm-209-disk-0.qcow2", "/mnt/pve/nfs-vm/images/209/vm-209-disk-0.qcow2", DiskFormat.Qcow2)]
     [InlineData("nfs-vm:100/vm-100-disk-0.vmdk", "/mnt/pve/nfs-vm/images/100/vm-100-disk-0.vmdk", DiskFormat.Vmdk)]
     [InlineData("ceph:base-205-disk-0/vm-209-disk-0", "rbd:vms/vm-209-disk-0", DiskFormat.Raw)]
-    [InlineData("far-ceph:vm-100-disk-0", @"rbd:vms/team-a/vm-100-disk-0:mon_host=10.0.3.1;10.0.3.2\:6789;[fd00\:\:3]:auth_client_required=cephx:id=guests:keyring=/etc/pve/priv/ceph/far-ceph.keyring", DiskFormat.Raw)]
+    [InlineData(
+        "far-ceph:vm-100-disk-0",
+        @"rbd:vms/team-a/vm-100-disk-0:mon_host=10.0.3.1;10.0.3.2\:6789;[fd00\:\:3]:auth_client_required=cephx"
+        + ":id=guests:keyring=/etc/pve/priv/ceph/far-ceph.keyring",
+        DiskFormat.Raw)]
     [InlineData("san:0.0.1.scsi-36001405aa", "/dev/disk/by-id/scsi-36001405aa", DiskFormat.Raw)]
     [InlineData("san-direct:lun3", "iscsi://10.0.2.1/iqn.2003-01.org.example:disks/3", DiskFormat.Raw)]
     [InlineData("shared-lvm:vm-100-disk-0.qcow2", "/dev/vg-shared/vm-100-disk-0.qcow2", DiskFormat.Qcow2)]

@@ -45,7 +45,7 @@ internal sealed class HoldSurvey(FeederSettings settings, TimeProvider time)
 
     private bool IsDue(ResourceId id) => !_results.TryGetValue(id, out var last) || last.Finding switch
     {
-        // A QEMU that is starting has no disk open yet. So a result holds only for as long as it has held.
+        // A QEMU that is starting has no disk open yet. So the interval begins short, and doubles.
         Finding.Holdable => time.GetElapsedTime(last.At) is var age
             && (age >= PassedFor || age > time.GetElapsedTime(last.Since, last.At)),
         Finding.Unholdable => time.GetElapsedTime(last.At) >= FailedFor,
